@@ -71,10 +71,21 @@ std::optional<std::uint64_t> records_in(std::span<const std::byte> about) try {
 
 bool is_reserved(const std::string& space) { return space.starts_with("hearsay."); }
 
-// With the time in it, a cursor stays valid after the server was restored from a backup.
+// The number of a change has an epoch in its first digits, which a new file and each copy draw. So a cursor
+// of another file is before or after all changes of this one, whatever the clocks say. The other digits are
+// the time, which keeps a cursor valid if the disk goes back to a snapshot.
+constexpr std::int64_t epoch_length = 10'000'000'000'000'000;
+constexpr std::int64_t epochs = 900;
+
+// Not even two steps, a backup and its restore, lead back to the epoch of `last`.
+std::int64_t new_epoch_after(std::int64_t last) {
+  const auto step = 1 + static_cast<std::int64_t>(replica_id::random().value % (epochs / 2 - 1));
+  return (last / epoch_length + step) % epochs * epoch_length;
+}
+
 std::int64_t next_change(std::int64_t last) {
   const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return std::max<std::int64_t>(last + 1, now / std::chrono::microseconds(1));
+  return std::max<std::int64_t>(last + 1, last - last % epoch_length + now / std::chrono::microseconds(1));
 }
 
 std::int64_t last_change(sqlite3* db) {
@@ -109,7 +120,7 @@ void mark_all_as_changed(const std::string& copy) {
   const sqlite_connection db = open_database(copy, SQLITE_OPEN_READWRITE);
   execute(db.get(), "PRAGMA journal_mode = OFF; REINDEX by_change");  // the copy has any damage of the index
   execute(db.get(), fmt::format("UPDATE spaces SET change = {} + id WHERE change != 0",
-                                next_change(last_change(db.get()))));
+                                next_change(new_epoch_after(last_change(db.get())))));
 }
 
 /// Ends a statement at the end of a scope, so that it holds no snapshot.
@@ -152,6 +163,7 @@ space_file::space_file(std::string path, bool writes) : path_(std::move(path)) {
             "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON; "
             "PRAGMA journal_size_limit = 16777216");
     last_change_ = last_change(db);
+    if (last_change_ == 0) last_change_ = new_epoch_after(0);
   }
   prepared_.reset(new statements{db});
 }
@@ -198,8 +210,7 @@ void space_file::load(const std::string& space, const gossip::storage::reader& t
 }
 
 changed_spaces space_file::changes(std::int64_t cursor, const std::string& prefix, std::size_t most) {
-  // This file has not issued such a cursor. It is from before a restore, and one of the clocks was wrong.
-  if (cursor > last_change(db_.get())) cursor = 0;
+  if (cursor > last_change(db_.get())) cursor = 0;  // it is of another file
   sql_statement rows(db_.get(), "SELECT name, about, change FROM spaces WHERE change > ? ORDER BY change");
   rows.bind_number(1, cursor);
   changed_spaces found{.page = {}, .cursor = cursor};

@@ -100,7 +100,7 @@ def test_a_cursor_from_a_clock_that_was_ahead_misses_nothing_after_a_restore(sit
     server = stopped_with_notes(site)
     assert server.command("backup", site.folder / "before").returncode == 0
     with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file, file:
-        file.execute("UPDATE spaces SET change = change + 86400e6 WHERE change != 0")
+        file.execute("UPDATE spaces SET change = change + 86400000000 WHERE change != 0")
     assert server.command("backup", site.folder / "after").returncode == 0
     cursor = server.start().ask("GET", "/spaces")[1]["cursor"]
     for backup in "before", "after":
@@ -108,8 +108,10 @@ def test_a_cursor_from_a_clock_that_was_ahead_misses_nothing_after_a_restore(sit
         for each in server.folder.glob("spaces.sqlite*"):
             each.unlink()
         assert server.command("restore", site.folder / backup).returncode == 0
+        with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file, file:
+            file.execute("INSERT INTO spaces (name, change) SELECT 'list/2', max(change) + 2 * 86400000000 FROM spaces")  # two days later
         answer = server.start().ask("GET", "/spaces?since=" + cursor)[1]
-        assert [each["name"] for each in answer["spaces"]] == ["list/1"]
+        assert [each["name"] for each in answer["spaces"]] == ["list/1", "list/2"]
         assert server.ask("GET", "/spaces?since=" + answer["cursor"])[1]["spaces"] == []
 
 
