@@ -87,6 +87,13 @@ void seed_sources::add(const std::string& seed) {
   sources_.push_back(std::move(fresh));
 }
 
+void seed_sources::set_rotations(const rotations& all) {
+  if (all == rotations_) return;
+  rotations_ = all;
+  for (source& each : sources_) each.changed = true;
+  next_ = {};
+}
+
 void seed_sources::restart() {
   for (source& each : sources_) {
     each.changed = true;  // other addresses are this node's own now
@@ -146,7 +153,9 @@ void seed_sources::publish(gossip::engine& engine, source& seed, instant now) co
   if (where.scheme != parsed_endpoint::kind::tcp) return engine.add_peer(where.text, now);
   // With a secret, the seed may have any of its keys while the secret is being changed.
   std::vector<std::optional<public_key>> keys;
-  if (where.key || keys_ == nullptr) {
+  if (where.key && rotations_.contains(*where.key)) {
+    for (const public_key& each : rotations_.at(*where.key)) keys.emplace_back(each);
+  } else if (where.key || keys_ == nullptr) {
     keys.push_back(where.key);
   } else {
     for (const public_key& each : options_.trusted) keys.emplace_back(each);

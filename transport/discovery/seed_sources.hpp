@@ -31,6 +31,8 @@ std::string check_seed(const std::string& seed, const node_options& options);
 class seed_sources {
  public:
   using instant = gossip::instant;
+  /// For the key in a seed whose node has rotated it: the keys that this node may have now.
+  using rotations = std::map<public_key, std::vector<public_key>>;
 
   static constexpr std::size_t most_names = 256;
 
@@ -40,6 +42,8 @@ class seed_sources {
 
   /// Adds a seed. Throws like `check_seed`, `std::length_error` beyond `most_names`, and like `lan`.
   void add(const std::string& seed);
+  /// Lets seeds stand for the present keys of their nodes.
+  void set_rotations(const rotations& all);
   /// Tells the engine what has changed, and begins the lookups that are due.
   void tick(gossip::engine& engine, instant now);
   /// When `tick` must be called next.
@@ -79,6 +83,7 @@ class seed_sources {
   const parsed_endpoint listen_;
   const std::function<void()> wake_;
   std::vector<source> sources_;
+  rotations rotations_;
   std::size_t names_ = 0;
   bool online_ = true;
   bool remote_ = false;

@@ -271,4 +271,17 @@ bool key_list::covers(const public_key& cluster, const public_key& key) const {
   return false;
 }
 
+std::vector<public_key> key_list::successors(const public_key& key) const {
+  std::vector<public_key> chain{key};
+  for (std::size_t at = 0; at != chain.size(); ++at) {
+    const std::string old = raw(chain[at]);
+    for (const key_statement& each : statements_) {
+      if (each.what == kind::replace && each.by == old && std::ranges::count(chain, key_of(each.key)) == 0)
+        chain.push_back(key_of(each.key));
+    }
+  }
+  chain.erase(chain.begin());
+  return chain;
+}
+
 }  // namespace hearsay

@@ -6,7 +6,6 @@
 
 #include <hearsay/wire/codec.hpp>
 
-#include "transport/discovery/seed_sources.hpp"
 #include "transport/zmq/endpoint.hpp"
 
 namespace hearsay::transport {
@@ -20,6 +19,20 @@ std::set<public_key> keys_of(const std::vector<std::string>& endpoints) {
     if (each != lan_seed) keys.insert(*parse_endpoint(each, purpose::resolve, reach::encrypted).key);
   }
   return keys;
+}
+
+seed_sources::rotations rotations_of(const std::set<public_key>& seeds, const key_list& list,
+                                     const std::vector<listed_key>& all) {
+  seed_sources::rotations found;
+  for (const public_key& seed : seeds) {
+    std::vector<public_key> its = list.successors(seed);
+    if (its.empty()) continue;
+    its.push_back(seed);  // a node keeps its old key until it restarts
+    for (const listed_key& each : all) {
+      if (each.accepted() && std::ranges::count(its, each.key) != 0) found[seed].push_back(each.key);
+    }
+  }
+  return found;
 }
 
 }  // namespace
@@ -49,6 +62,7 @@ bool admission::update(instant now) {
   std::vector<listed_key> all;
   const auto read = [&](const key_list& list) {
     all = list.keys(cluster_, wall);
+    rotated_seeds_ = rotations_of(seeds_, list, all);
     std::erase_if(sources_, [&](const public_key& each) { return list.covers(cluster_, each); });
   };
   if (!list_->try_read(read)) {

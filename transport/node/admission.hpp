@@ -10,6 +10,7 @@
 #include <hearsay/node/detail/core.hpp>
 #include <hearsay/node/options.hpp>
 
+#include "transport/discovery/seed_sources.hpp"
 #include "transport/zmq/security.hpp"
 
 namespace hearsay::transport {
@@ -30,6 +31,7 @@ class admission {
   const std::shared_ptr<list_object>& list() const { return list_; }
   /// Applies changes of the list, and ends invitations. Returns whether a node is not trusted any more.
   bool update(instant now);
+  const seed_sources::rotations& rotated_seeds() const { return rotated_seeds_; }
   /// When an invitation ends.
   instant next() const { return next_; }
   /// Adds the key that an invited node has sent. Returns false if the frame is anything else.
@@ -41,6 +43,7 @@ class admission {
   const public_key cluster_;
   std::set<public_key> seeds_;    // the keys that are trusted while the list is empty
   std::set<public_key> sources_;  // those of them from which the first copy of the list may still arrive
+  seed_sources::rotations rotated_seeds_;
   std::shared_ptr<list_object> list_;
   std::atomic<bool> changed_ = true;
   decltype(list_->on_change({})) listener_;

@@ -73,7 +73,9 @@ void frame_pump::set_online(bool online, instant now) {
 }
 
 void frame_pump::apply_keys(instant now) {
-  if (admission_ && admission_->update(now)) net_.close_untrusted();
+  if (!admission_) return;
+  if (admission_->update(now)) net_.close_untrusted();
+  net_.seeds().set_rotations(admission_->rotated_seeds());
 }
 
 bool frame_pump::send(instant now) {

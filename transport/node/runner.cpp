@@ -38,6 +38,7 @@ runner::runner(node_options options, bool for_folder)
               steady_now(), first_.continues() ? gossip::start::same_writer : gossip::start::new_writer),
       admission_(options_.cluster_key ? std::make_unique<admission>(engine_, *keys_, options_, steady_now())
                                       : nullptr) {
+  pump_.apply_keys(steady_now());  // before any seed is dialled
   if (options_.keep_writer) engine_.keep_writer();
   if (options_.server) {
     server_ = options_.server.connect({options_, engine_, counters_, mail_, *out_});

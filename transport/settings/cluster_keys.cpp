@@ -109,8 +109,11 @@ bool cluster_keys::is_shared(std::chrono::seconds patience) const {
   const bool has_others = std::ranges::any_of(
       listed(), [this](const listed_key& each) { return each.key != own_.id() && each.accepted(); });
   if (!has_others) return node_.sync(1, patience).enough;
-  // A majority also counts members that are down, so only the last member of a cluster is one by itself.
-  return node_.sync(node_.unacknowledged().empty() ? hearsay::node::majority : 2, patience).enough;
+  if (!node_.unacknowledged().empty() && !node_.sync(2, patience).enough) return false;
+  // That may have been a member without a disk, or the others may be down. Only the last member with a disk
+  // is a majority by itself.
+  const hearsay::saved_copies voters = node_.sync(hearsay::node::majority, patience);
+  return voters.enough || voters.members > 1;
 }
 
 void cluster_keys::rotate() const {

@@ -159,15 +159,7 @@ void key_folder::apply(hearsay::node_options& node) const {
   node.key = own_key();
   node.cluster_key.emplace(last.cluster);
   node.keys = last.keys;
-  const std::vector<listed_key> listed = last.keys.keys(*node.cluster_key, hearsay::system_milliseconds());
-  for (const std::string& seed : last.seeds) {
-    if (!can_be_saved(seed)) continue;
-    node.seeds.push_back(seed);
-    // That member may have restarted with its new key while this machine was down.
-    const auto its = std::ranges::find(listed, key_in(seed), &listed_key::key);
-    if (its != listed.end() && its->successor)
-      node.seeds.push_back(seed.substr(0, seed.rfind('/') + 1) + its->successor->text());
-  }
+  std::ranges::copy_if(last.seeds, std::back_inserter(node.seeds), can_be_saved);
 }
 
 void key_folder::save(const hearsay::public_key& cluster, const hearsay::key_list& keys,

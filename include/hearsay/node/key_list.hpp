@@ -108,6 +108,9 @@ class key_list {
   /// Whether the owner of `cluster` has decided about this key, or about one that it replaces. Unlike `keys`,
   /// this also finds a key that has ended. O(n) for each of these keys.
   bool covers(const public_key& cluster, const public_key& key) const;
+  /// The keys that replace this one, directly or through others, whether they are accepted or not. O(n) for
+  /// each of them.
+  std::vector<public_key> successors(const public_key& key) const;
   /// Whether this is one statement, which replaces the key `by`. O(1).
   bool only_replaces(const public_key& by) const;
 

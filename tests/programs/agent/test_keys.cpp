@@ -133,6 +133,21 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
     start("bob");
     CHECK(all_count("4\n"));
   }
+  SECTION("a seed with an old key causes no alarm") {
+    // The alarm comes after six hellos. The seed of the option shows when that time has passed.
+    const std::string nobody = "tcp://127.0.0.1:1/" + hearsay::key_pair().id().text();
+    const std::string old_seed = all["ann"]->endpoint();
+    REQUIRE((*all["ann"])({"keys", "rotate"}).code == 0);
+    start("ann");
+    REQUIRE(all_count("4\n"));
+    start("bob", {"--seed", old_seed, "--seed", nobody});
+    REQUIRE(all_count("6\n"));
+    const auto status = [&] {
+      return json::parse((*all["bob"])({"--json", "status"}).text).at("problems").dump();
+    };
+    REQUIRE(in_time(60s, [&] { return status().find(nobody) != std::string::npos; }));
+    CHECK(status().find(old_seed) == std::string::npos);
+  }
   SECTION("one is away meanwhile") {
     rotate_ann();
     if (GENERATE(false, true)) {
@@ -229,6 +244,8 @@ TEST_CASE("an invitation and a revocation outlive a SIGKILL right after their co
 }
 
 TEST_CASE("a machine says that it alone has a revocation") {
+  const std::string situation = GENERATE("bob has just stopped", "bob is dead", "dan has no disk");
+  CAPTURE(situation);
   const testing::folder home;
   const auto with_keys = [&](const std::string& name) {
     return words{
@@ -249,8 +266,15 @@ TEST_CASE("a machine says that it alone has a revocation") {
   const auto is_safe = [&] { return json::parse(a({"--json", "status"}).text).at("safe_to_stop") == true; };
   agent b(home.path("b"), with_keys("bob"));
   REQUIRE(in_time(60s, is_safe));
+  std::optional<agent> without_disk;
+  if (situation == "dan has no disk") {
+    join("dan");
+    without_disk.emplace(home.path("d"),
+                         words{"--keys", home.path("keys of dan"), "--listen", "tcp://127.0.0.1:*"});
+    REQUIRE(in_time(60s, [&] { return without_disk->ask({"members"}).size() == 3 && is_safe(); }));
+  }
   b.process().send_signal(SIGSTOP);
-  if (GENERATE(false, true)) {
+  if (situation == "bob is dead") {
     REQUIRE(in_time(60s, [&] { return names(a.ask({"members"})) == words{"ann"}; }));
     CHECK(a({"keys", "rotate"}).code == 1);
   }

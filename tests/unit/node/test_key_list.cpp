@@ -150,6 +150,8 @@ TEST_CASE("a node can replace its key by its own keys only, and in circles", "[k
   w.list.replace(w.me, bob, ann, "ann");
   CHECK(w.trusts(ann));
   CHECK(w.trusts(bob));
+  CHECK(w.list.successors(ann.id()) == std::vector{bob.id()});
+  CHECK(w.list.successors(w.cluster.id()).empty());
 
   hearsay::bytes forged = hearsay::wire::encode(w.list);
   CHECK(hearsay::wire::decode<key_list>(forged) == w.list);
