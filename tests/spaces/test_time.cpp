@@ -99,6 +99,20 @@ TEST_CASE_METHOD(clocks, "a revocation by a clock that was set back shuts its us
   restart();
 }
 
+TEST_CASE_METHOD(one_server, "a revocation covers a known token when the largest lead is an hour old") {
+  const auto token = [&](std::chrono::seconds ahead) {
+    const std::chrono::system_clock::time_point now{std::chrono::milliseconds(all.wall())};
+    return spaces::grant{"eve", right::write, now + ahead, now + 1h};
+  };
+  server.core->check(token(30s));
+  all.run(1h - 10s);
+  const spaces::grant known = token(29s);
+  server.core->check(known);
+  all.run(11s);
+  server.core->revoke("eve", all.now);
+  CHECK_THROWS_AS(server.core->check(known), spaces::refusal);
+}
+
 TEST_CASE_METHOD(one_server, "a new token of an administrator dates a revocation at a slow server") {
   const std::chrono::system_clock::time_point now{std::chrono::milliseconds(all.wall())};
   server.clock_error = -minute / 2;

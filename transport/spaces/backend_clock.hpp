@@ -11,14 +11,15 @@ namespace hearsay::spaces {
 /// Estimates the time of the backend's clock from its tokens. A revocation has to use that clock. Times are
 /// in milliseconds.
 ///
-/// > That the tokens of a single user are ahead of the server counts only for that user, unless it is an
-/// > administrator, who could revoke anyone.
+/// > The tokens of a single user count only for that user, except for the lead of an `admin` token.
 class backend_clock {
  public:
   static constexpr std::uint64_t most_lead = 60'000;
 
   void on_token(const std::string& user, bool is_admin, std::uint64_t issued, std::uint64_t now) {
-    passed_ = std::max(passed_, std::min(issued, now));
+    dated& slot = user == newest_.user ? newest_ : second_newest_;
+    if (issued > slot.issued) slot = {user, issued};
+    if (newest_.issued < second_newest_.issued) std::swap(newest_, second_newest_);
     if (issued <= now) return;
     if (first_.at(now) < second_.at(now)) std::swap(first_, second_);
     sample& of_users = user == first_.user ? first_ : second_;
@@ -34,9 +35,10 @@ class backend_clock {
     return std::max(lead, admin_.at(now));
   }
 
-  /// A time that no token of this user is known to be after, even if the server's clock has been set back.
+  /// The time of the backend, but at least the date of each token that this user has shown. The server's
+  /// clock may have been set back since.
   std::uint64_t latest_for(const std::string& user, std::uint64_t now) const {
-    return std::max(now, passed_) + lead_for(user, now);
+    return std::max(now + lead_for(user, now), (user == newest_.user ? newest_ : second_newest_).issued);
   }
 
  private:
@@ -49,9 +51,14 @@ class backend_clock {
     std::uint64_t at(std::uint64_t now) const { return now < until ? lead : 0; }
   };
 
+  struct dated {
+    std::string user{};
+    std::uint64_t issued = 0;
+  };
+
   sample first_, second_;  // of the two users with the largest leads
   sample admin_;
-  std::uint64_t passed_ = 0;  // the latest time that both clocks have reached
+  dated newest_, second_newest_;  // the newest tokens of two users
 };
 
 }  // namespace hearsay::spaces
