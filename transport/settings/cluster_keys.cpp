@@ -106,31 +106,39 @@ bool cluster_keys::revoke(const std::string& name) const {
 }
 
 bool cluster_keys::is_shared(std::chrono::seconds patience) const {
-  const bool has_others = std::ranges::any_of(
-      listed(), [this](const listed_key& each) { return each.key != own_.id() && each.accepted(); });
-  if (!has_others) return node_.sync(1, patience).enough;
-  if (!node_.unacknowledged().empty() && !node_.sync(2, patience).enough) return false;
-  // That may have been a member without a disk, or the others may be down. Only the last member with a disk
-  // is a majority by itself.
-  const hearsay::saved_copies voters = node_.sync(hearsay::node::majority, patience);
-  return voters.enough || voters.members > 1;
+  // The list decides, not the members: a machine that is down or has left can return with its key.
+  const std::vector<listed_key> all = listed();
+  if (std::ranges::count(all, listed_key::status::trusted, &listed_key::standing) <= 1)
+    return node_.sync(1, patience).enough;
+  const auto end = std::chrono::steady_clock::now() + patience;
+  if (!node_.sync(2, patience).enough) return false;
+  // That may have been a member without a disk, which does not count in a majority beside those with disks.
+  do {
+    const hearsay::saved_copies voters = node_.sync(hearsay::node::majority, save_pause);
+    if (voters.enough || voters.members > 1) return true;
+  } while (std::chrono::steady_clock::now() < end);
+  return false;
 }
 
 void cluster_keys::rotate() const {
   const std::vector<listed_key> all = listed();
   const auto own = std::ranges::find(all, own_.id(), &listed_key::key);
-  const bool replaced = own != all.end() && own->standing == listed_key::status::replaced;
+  if (own == all.end() || !own->accepted())
+    throw std::runtime_error(
+        "the list of keys on this machine does not trust its own key: wait until it has met another "
+        "member, or invite it again");
+  const bool replaced = own->standing == listed_key::status::replaced;
   if (replaced && !folder_.has_next_key())
     throw std::runtime_error("this machine already has a new key: restart the agent to use it");
   if (!replaced) {
     const hearsay::key_pair fresh = folder_.next_key();
-    const std::string name = own != all.end() ? own->name : "";
-    node_.keys().update([&](key_list& keys, auto& me) { keys.replace(me, own_, fresh, name); });
+    node_.keys().update([&](key_list& keys, auto& me) { keys.replace(me, own_, fresh, own->name); });
   }
   // If nobody else knew the new key, nobody would accept this machine after a restart.
   if (!is_shared(save_timeout))
     throw std::runtime_error(
-        "no other member has the new key yet, so the old one stays in use: try again later");
+        "no other member has the new key yet, so the old one stays in use. Try again when another "
+        "machine runs, or revoke those that are gone for good");
   folder_.use_next_key();
 }
 

@@ -34,8 +34,8 @@ class cluster_keys {
   /// Ends the trust in a node, given its name or key, or in an invitation, given its key. Returns false if
   /// there is none.
   bool revoke(const std::string& name) const;
-  /// Waits until this machine has saved its changes, and another member has them, if there is any. A
-  /// member that is down counts.
+  /// Waits until this machine has saved its changes, and another member has them, if the list trusts
+  /// any other machine.
   bool is_shared(std::chrono::seconds patience = std::chrono::seconds(2)) const;
   /// Gives this machine a new key, which it uses from its next start on.
   void rotate() const;

@@ -109,7 +109,11 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
   const auto rotate_ann = [&] {
     for (const auto& [name, each] : all) REQUIRE((name == "ann" || (*each)({"leave"}).code == 0));
     std::erase_if(all, [](const auto& each) { return each.first != "ann"; });
+    invite("witness");  // which the others do not know
+    start("witness");
     REQUIRE((*all["ann"])({"keys", "rotate"}).code == 0);
+    REQUIRE((*all["witness"])({"leave"}).code == 0);
+    all.erase("witness");
     start("ann");
   };
   const auto all_count = [&](const std::string& total) {
@@ -147,6 +151,27 @@ TEST_CASE("machines find each other again after they have rotated their keys") {
     };
     REQUIRE(in_time(60s, [&] { return status().find(nobody) != std::string::npos; }));
     CHECK(status().find(old_seed) == std::string::npos);
+  }
+  SECTION("the other one has been stopped") {
+    all["bob"]->process().send_signal(SIGTERM);
+    all["bob"]->process().wait();
+    CHECK((*all["ann"])({"keys", "rotate"}).code == 1);
+    start("ann");
+    start("bob");
+    CHECK(all_count("4\n"));
+  }
+  SECTION("the other one is dead and revoked") {
+    all.erase("bob");
+    REQUIRE((*all["ann"])({"keys", "revoke", "bob"}).code == 0);
+    CHECK((*all["ann"])({"keys", "rotate"}).code == 0);
+  }
+  SECTION("a new one has not met anybody") {
+    invite("cat");
+    all.clear();
+    start("cat");
+    CHECK((*all["cat"])({"keys", "rotate"}).code == 1);
+    start("ann");
+    CHECK(all_count("4\n"));
   }
   SECTION("one is away meanwhile") {
     rotate_ann();
@@ -244,7 +269,7 @@ TEST_CASE("an invitation and a revocation outlive a SIGKILL right after their co
 }
 
 TEST_CASE("a machine says that it alone has a revocation") {
-  const std::string situation = GENERATE("bob has just stopped", "bob is dead", "dan has no disk");
+  const std::string situation = GENERATE("bob has just frozen", "bob is dead", "dan has no disk");
   CAPTURE(situation);
   const testing::folder home;
   const auto with_keys = [&](const std::string& name) {
