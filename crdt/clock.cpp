@@ -103,6 +103,12 @@ std::uint64_t wall_clock::now() {
   return corrected(wall);
 }
 
+std::uint64_t wall_clock::latest() {
+  const std::uint64_t followed = now();
+  // With a correction, a jump probably sets the wall clock to the time that is followed already.
+  return steady_ && correction_ == 0 ? std::max(followed, wall_()) : followed;
+}
+
 void wall_clock::confirm(timestamp seen) {
   const std::uint64_t followed = now();
   const std::lock_guard lock(mutex_);

@@ -116,6 +116,9 @@ class wall_clock {
   /// The current time in milliseconds since the Unix epoch, without ignored jumps.
   std::uint64_t now();
 
+  /// `now`, or the time after an ignored jump if that is later.
+  std::uint64_t latest();
+
   /// Follows a jump forward at once if `seen`, the stamp of a peer's recent write, is close to the new time,
   /// and closer to it than to the time followed so far. Never confirms a jump back, because a stamp near the
   /// earlier time may belong to an old write.
@@ -211,13 +214,14 @@ class clock {
   /// The wall clock in milliseconds since the Unix epoch, without ignored jumps.
   std::uint64_t wall() const { return wall_->now(); }
   /// The deadline of something that ends after some time from now. After a negative time, the deadline has
-  /// passed. After many thousand years, such as `std::chrono::seconds::max()`, it is never.
+  /// passed. After many thousand years, such as `std::chrono::seconds::max()`, it is never. While a jump
+  /// forward is ignored, the time counts from after the jump, or the deadline could pass when it is followed.
   template <class Rep, class Period>
   deadline after(std::chrono::duration<Rep, Period> time) const {
-    return deadline::after(wall(), time);
+    return deadline::after(wall_->latest(), time);
   }
   /// The same for milliseconds, and types that convert to them.
-  deadline after(std::chrono::milliseconds time) const { return deadline::after(wall(), time); }
+  deadline after(std::chrono::milliseconds time) const { return deadline::after(wall_->latest(), time); }
 
   /// Reports the stamp of a peer's recent write, which may confirm a jump of the wall clock. This does not
   /// raise the clock. Call it before you check whether the stamp is too far ahead of `wall`.

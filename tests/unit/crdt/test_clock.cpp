@@ -193,6 +193,17 @@ TEST_CASE("a jump that persists is accepted") {
   }
 }
 
+TEST_CASE("a TTL that begins right after a jump lasts as long as it says") {
+  machine m;
+  const bool forward = GENERATE(false, true);
+  m.wall += forward ? hour : -hour;
+  const deadline end = m.clock.after(std::chrono::minutes(5));
+  m.run(299'999);
+  CHECK_FALSE(end.passed(m.clock.wall()));
+  m.run(1);
+  CHECK(end.passed(m.clock.wall()) == forward);
+}
+
 TEST_CASE("a jump that changes has to persist for the whole time again") {
   machine m;
   m.wall += hour;
