@@ -138,6 +138,19 @@ TEST_CASE_METHOD(one_server, "partners share all revocations, but only the delet
   }
 }
 
+TEST_CASE_METHOD(one_server, "a partner applies a revocation at once, whatever the two clocks say") {
+  server_machine& second = all.add_server();
+  second.follow(server, GENERATE("", "h"));
+  REQUIRE(all.run(10s, [&] { return stats().partners == 1; }));
+  (GENERATE(false, true) ? second : server).clock_error = GENERATE(-300'000, 300'000, 3'600'000);
+  const std::uint64_t issued = all.wall() - 600'000;
+  for (const std::string user : {"with the wrong clock", "with the right one"}) {
+    server.core->revoke(user, all.now), server.serve();
+    CHECK(all.run(5s, [&] { return is_revoked(second, user, issued); }));
+    server.clock_error = second.clock_error = 0;
+  }
+}
+
 TEST_CASE_METHOD(one_server, "a space that is held for a move takes no writes for 30 s") {
   device& ann = joined();
   server.core->hold("list", all.now);

@@ -13,6 +13,7 @@
 #include <hearsay/crdt/lww_map.hpp>
 #include <hearsay/crdt/or_set.hpp>
 #include <hearsay/gossip/engine.hpp>
+#include <hearsay/spaces/server.hpp>
 
 namespace hearsay::spaces {
 
@@ -27,9 +28,8 @@ struct registry_entries {
 /// The two objects of a `registry` in one engine.
 class registry_lists {
  public:
-  /// For the options of that engine.
-  static std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
-                                                     const wire::limits& most);
+  /// The options of that engine.
+  static gossip::options options_for(const server_options& server);
 
   registry_lists(gossip::engine& engine, gossip::instant now);
   registry_lists(const registry_lists&) = delete;
