@@ -34,6 +34,32 @@ void leave_out_damaged(backup_objects& found) {
   }
 }
 
+// Whether the exporting node has shown entries that may be in the future here.
+bool is_ahead(runner& here, const backup_objects& found) {
+  bool ahead = false;
+  here.run([&](const gossip::engine& engine) { ahead = engine.self().time().is_future(found.shown); });
+  return ahead;
+}
+
+// Before the first object is replaced, so that a refusal changes nothing.
+void check_stamps(runner& here, const backup_objects& found) {
+  for (const gossip::object_delta& each : found.deltas) {
+    if (each.object.type != 0 && !each.delta.empty())
+      here.run([&](gossip::engine& engine) { engine.check_restore(each, steady_now(), found.shown); });
+  }
+}
+
+// No node keeps the bytes of a file whose name it does not show.
+void report_hidden_files(backup_objects& found) {
+  for (const backup_report::object& each : found.report.objects) {
+    if (each.files == 0) continue;
+    found.add_flaw(fmt::format(
+        "the backup is from a time that this node's clock has not reached, so the bytes of files in '{}' may "
+        "not be kept. Import it again when the clock is right or that time has come",
+        each.name));
+  }
+}
+
 // A large or locked object merges later. Until then, a `leave` would not know of its files.
 void await_names(runner& here, const backup_report& imported) {
   const auto is_merging = [](const gossip::object_table& all, const backup_report::object& each) {
@@ -141,6 +167,7 @@ class import_run {
     if (here_.mail().closed()) throw gossip::storage_error("the node has stopped");
     if (plan_.restores) {
       leave_out_damaged(found);
+      if (is_ahead(here_, found)) check_stamps(here_, found);
       if (plan_.majority_patience) require_caught_up();
       if (role_.stores()) require_room();
       if (plan_.majority_patience) require_majority();  // the steps before can take long
@@ -198,6 +225,7 @@ class import_run {
       plan_.warn ? plan_.warn(warning) : here_.out().log().write(warning);
     if (service_ == nullptr) return;
     if (detail::lock_count::held == 0) await_names(here_, found.report);
+    if (!plan_.restores && is_ahead(here_, found)) report_hidden_files(found);
     for (const auto& each : found.files)
       service_->check(each.first.key);  // the names may have been here already
   }

@@ -174,6 +174,22 @@ TEST_CASE_METHOD(backups, "a restore leaves a set of files as it is unless it ca
   CHECK((get(here, "cat") == "a new cat" && get(here, "dog") == "a dog"));
 }
 
+TEST_CASE_METHOD(backups,
+                 "a backup from a clock that was ahead is not restored in part, nor imported in silence") {
+  auto ahead = options("ahead");
+  ahead.time = [] { return hearsay::system_milliseconds() + 86'400'000; };
+  node here(options("here")), other(ahead);
+  add(other, "orders", "old"), put(other, "cat", "a cat");
+  other.export_to(backup);
+  add(here, "orders", "new");
+  if (GENERATE(false, true)) put(here, "dog", "a dog");
+  CHECK_THROWS_WITH(here.restore_from(backup), Contains("'photos' is not restored"));
+  CHECK(read(here, "orders") == word_set{"new"});
+  here.restore_from(backup, {"orders"});
+  CHECK(read(here, "orders") == word_set{"old"});
+  CHECK_THROWS_WITH(here.import_from(backup), Contains("files in 'photos' may"));
+}
+
 TEST_CASE_METHOD(backups, "a page that hides its last record is noticed") {
   node here(options("here"));
   for (int i = 0; i < 10; ++i, here.sync()) add(here, "orders", std::to_string(i));

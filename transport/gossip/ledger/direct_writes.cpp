@@ -15,8 +15,7 @@ void direct_writes::erase(const std::string& name, instant now) {
   with_.flushes.erased(made.object, std::move(made.delta), now);
 }
 
-// Throws if an object would be empty after its restore, because it cannot take the content.
-void direct_writes::check_restore(whole_delta& content, std::optional<timestamp> shown, instant now) {
+bool direct_writes::check_restore(whole_delta& content, std::optional<timestamp> shown, instant now) {
   const object_key here = in_current_era(with_.objects, content.object);
   with_.opener.prepare_import(here, now);
   const std::shared_ptr<object> state = with_.objects.at(here).state;
@@ -29,6 +28,7 @@ void direct_writes::check_restore(whole_delta& content, std::optional<timestamp>
                     "so no node would show them. Correct the clock, or use a backup from another node",
                     here.name, (latest.milliseconds() - with_.identity.wall()) / 1000));
   }
+  return state != nullptr;
 }
 
 void direct_writes::restore(std::vector<object_delta> parts, std::optional<timestamp> shown, instant now) {
