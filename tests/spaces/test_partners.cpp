@@ -151,6 +151,20 @@ TEST_CASE_METHOD(one_server, "a partner applies a revocation at once, whatever t
   }
 }
 
+TEST_CASE_METHOD(one_server,
+                 "a partner that restarts keeps a revocation from a clock that is ahead of its own") {
+  server_machine& second = all.add_server();
+  second.follow(server, "");
+  REQUIRE(all.run(10s, [&] { return stats().partners == 1; }));
+  second.clock_error = -3'600'000;
+  const std::uint64_t issued = all.wall();
+  server.core->revoke("eve", all.now), server.serve();
+  all.run(5s);
+  server.crash();
+  second.crash(), second.start();
+  CHECK(all.run(1s, [&] { return is_revoked(second, "eve", issued); }));
+}
+
 TEST_CASE_METHOD(one_server, "a space that is held for a move takes no writes for 30 s") {
   device& ann = joined();
   server.core->hold("list", all.now);

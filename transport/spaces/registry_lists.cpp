@@ -16,8 +16,6 @@ gossip::options registry_lists::options_for(const server_options& server) {
       return std::make_shared<gossip::replicated<times>>(name, most);
     return nullptr;
   };
-  // A revocation must not wait until the clock of this server has reached that of its partner.
-  made.max_clock_lead = gossip::for_ever;
   return made;
 }
 
@@ -35,10 +33,32 @@ registry_lists::registry_lists(gossip::engine& engine, gossip::instant now)
 }
 
 std::optional<std::uint64_t> registry_lists::revoked_since(const std::string& user) const {
-  return revoked_->read([&](const times& all) {
+  const auto merged = revoked_->read([&](const times& all) {
     const std::uint64_t* const found = all.get(user);
     return found == nullptr ? std::nullopt : std::optional(*found);
   });
+  const auto early = early_.find(user);
+  return early == early_.end() ? merged : std::max(merged.value_or(0), early->second);
+}
+
+// The engine sets a revocation aside while its stamp is ahead of this server's clock. If it merged that, all
+// later stamps would be in the future, too. But the user must not stay in meanwhile.
+void registry_lists::read_early() {
+  const auto* const entry = engine_.objects().find({"revoked", gossip::type_tag(type_name<times>()), 0});
+  if (entry == nullptr) return;
+  for (const gossip::set_aside_delta& each : entry->waiting.all()) {
+    if (each.reason != gossip::obstacle::future) continue;
+    for (const bytes& part : each.parts.encoded) {
+      for (const auto& [user, time] : wire::decode<times>(part, wire::limits::none())) {
+        if (revoked_since(user) < time) added_.revoked[user] = early_[user] = time;
+      }
+    }
+  }
+}
+
+registry_entries registry_lists::take_added() {
+  read_early();
+  return std::exchange(added_, {});
 }
 
 bool registry_lists::is_deleted(const std::string& space) const {
@@ -51,6 +71,7 @@ registry_entries registry_lists::all() const {
   revoked_->read([&](const times& users) {
     for (const auto& [user, time] : users) found.revoked[user] = time;
   });
+  for (const auto& [user, time] : early_) found.revoked[user] = std::max(found.revoked[user], time);
   return found;
 }
 

@@ -43,16 +43,19 @@ class registry_lists {
   /// makes no update, so entries that go round a ring of servers come to rest.
   void add(const registry_entries& some, std::string_view prefix, gossip::instant now);
   /// Returns the entries that `add` or a peer has added since the last call.
-  registry_entries take_added() { return std::exchange(added_, {}); }
+  registry_entries take_added();
 
  private:
   using names = or_set<std::string>;
   using times = lww_map<std::string, std::uint64_t>;
 
+  void read_early();
+
   gossip::engine& engine_;
   const std::shared_ptr<gossip::replicated<names>> deleted_;
   const std::shared_ptr<gossip::replicated<times>> revoked_;
   registry_entries added_;
+  std::map<std::string, std::uint64_t> early_;  // the revocations that the engine has set aside
 };
 
 }  // namespace hearsay::spaces
