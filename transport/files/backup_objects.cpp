@@ -113,6 +113,7 @@ void backup_objects::add_files(const std::string& object, std::span<const gossip
     damaged.insert(object);
     add_flaw(fmt::format("a part of '{}' cannot be read: {}", object, error.what()));
   }
+  newest_files[object] = all.newest();
   const name_hash of = hash_of_name(object);
   for (const auto& [name, info] : all) {
     ++row.files;
@@ -125,6 +126,7 @@ void backup_objects::add_files(const std::string& object, std::span<const gossip
 void backup_objects::remove(const std::string& name) {
   std::erase_if(deltas, [&](const auto& each) { return each.object.name == name; });
   std::erase_if(files, [&](const auto& each) { return each.second.object == name; });
+  newest_files.erase(name);
   std::erase_if(report.objects, [&](const auto& each) { return each.name == name; });
 }
 

@@ -37,9 +37,10 @@ struct backup_objects {
   void add_flaw(std::string text);
 
   backup_report report;
-  std::vector<gossip::object_delta> deltas;  ///< see `gossip::to_import`
-  timestamp shown;                           ///< see `gossip::latest_shown`
-  std::map<file_id, named_file> files;       ///< those that have bytes
+  std::vector<gossip::object_delta> deltas;       ///< see `gossip::to_import`
+  timestamp shown;                                ///< see `gossip::latest_shown`
+  std::map<file_id, named_file> files;            ///< those that have bytes
+  std::map<std::string, timestamp> newest_files;  ///< the latest stamp in each set of files
   std::vector<file_id> added;       ///< the files whose bytes `read_pieces` has brought into the folder
   std::set<std::string> damaged;    ///< the names of the objects that lack a part or a file
   bool any_may_be_damaged = false;  ///< true if nobody can tell which objects a lost record had

@@ -118,12 +118,7 @@ void engine::check_restore(object_delta part, instant now, timestamp shown) {
   require_writer();
   std::vector<whole_delta> content;
   add_part(content, std::move(part));
-  if (parts_->ledger.direct.check_restore(content.front(), shown, now) || !self().time().is_future(shown))
-    return;
-  throw std::runtime_error(fmt::format(
-      "'{}' is not restored: the backup is {} s ahead of this node's clock, so no node may show its "
-      "entries. Correct the clock, or open this object first, so that the node can check them",
-      content.front().object.name, (shown.milliseconds() - self().time().wall()) / 1000));
+  parts_->ledger.direct.check_restore(content.front(), shown, now);
 }
 
 std::string engine::adopt_era(const std::string& name, std::uint64_t era, instant now) {

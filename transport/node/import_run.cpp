@@ -34,29 +34,36 @@ void leave_out_damaged(backup_objects& found) {
   }
 }
 
-// Whether the exporting node has shown entries that may be in the future here.
-bool is_ahead(runner& here, const backup_objects& found) {
-  bool ahead = false;
-  here.run([&](const gossip::engine& engine) { ahead = engine.self().time().is_future(found.shown); });
-  return ahead;
+// Whether the exporting node may have shown an entry with this stamp, and this one would not.
+bool is_hidden(runner& here, const backup_objects& found, timestamp stamp) {
+  bool hidden = false;
+  here.run([&](const gossip::engine& engine) {
+    hidden = engine.self().time().is_future(std::min(stamp, found.shown));
+  });
+  return hidden;
+}
+
+// No node keeps the bytes of a file whose name it does not show.
+std::vector<std::string> hidden_files(runner& here, const backup_objects& found) {
+  std::vector<std::string> texts;
+  for (const auto& [name, newest] : found.newest_files) {
+    if (!is_hidden(here, found, newest)) continue;
+    texts.push_back(fmt::format(
+        "'{}' has files from a time that this node's clock has not reached, so no node would keep "
+        "their bytes. Use this backup again when the clock is right or that time has come",
+        name));
+  }
+  return texts;
 }
 
 // Before the first object is replaced, so that a refusal changes nothing.
 void check_stamps(runner& here, const backup_objects& found) {
+  if (!is_hidden(here, found, found.shown)) return;
+  if (const auto texts = hidden_files(here, found); !texts.empty())
+    throw std::runtime_error("nothing is restored, because " + texts.front());
   for (const gossip::object_delta& each : found.deltas) {
     if (each.object.type != 0 && !each.delta.empty())
       here.run([&](gossip::engine& engine) { engine.check_restore(each, steady_now(), found.shown); });
-  }
-}
-
-// No node keeps the bytes of a file whose name it does not show.
-void report_hidden_files(backup_objects& found) {
-  for (const backup_report::object& each : found.report.objects) {
-    if (each.files == 0) continue;
-    found.add_flaw(fmt::format(
-        "the backup is from a time that this node's clock has not reached, so the bytes of files in '{}' may "
-        "not be kept. Import it again when the clock is right or that time has come",
-        each.name));
   }
 }
 
@@ -167,7 +174,7 @@ class import_run {
     if (here_.mail().closed()) throw gossip::storage_error("the node has stopped");
     if (plan_.restores) {
       leave_out_damaged(found);
-      if (is_ahead(here_, found)) check_stamps(here_, found);
+      check_stamps(here_, found);
       if (plan_.majority_patience) require_caught_up();
       if (role_.stores()) require_room();
       if (plan_.majority_patience) require_majority();  // the steps before can take long
@@ -225,7 +232,7 @@ class import_run {
       plan_.warn ? plan_.warn(warning) : here_.out().log().write(warning);
     if (service_ == nullptr) return;
     if (detail::lock_count::held == 0) await_names(here_, found.report);
-    if (!plan_.restores && is_ahead(here_, found)) report_hidden_files(found);
+    for (std::string& text : hidden_files(here_, found)) found.add_flaw(std::move(text));
     for (const auto& each : found.files)
       service_->check(each.first.key);  // the names may have been here already
   }

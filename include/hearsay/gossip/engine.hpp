@@ -198,8 +198,8 @@ class engine {
   /// `std::runtime_error` if it would hide entries that the exporting node has shown, because they are in the
   /// future here. That node had accepted the stamps up to `shown`.
   void restore(std::vector<object_delta> parts, instant now, std::optional<timestamp> shown = {});
-  /// Throws if `restore` would throw for this part because of its stamps, or if it could hide entries of an
-  /// object that is not open. Changes no content.
+  /// Throws if `restore` would throw for this part because of its stamps. Changes no content. Like `restore`,
+  /// it cannot see the stamps of a type that this node does not know.
   void check_restore(object_delta part, instant now, timestamp shown);
   /// Moves a name without content into the era that it has in an export, so that an old node cannot erase it
   /// again. Returns why that is not safe, or nothing. Call `begin_survey` some time before.

@@ -178,16 +178,27 @@ TEST_CASE_METHOD(backups,
                  "a backup from a clock that was ahead is not restored in part, nor imported in silence") {
   auto ahead = options("ahead");
   ahead.time = [] { return hearsay::system_milliseconds() + 86'400'000; };
-  node here(options("here")), other(ahead);
-  add(other, "orders", "old"), put(other, "cat", "a cat");
+  using prices = hearsay::lww_map<std::string, std::string>;
+  node here(options("here"));
+  {
+    node old(options("ahead"));
+    put(old, "cat", "a cat");
+  }
+  node other(ahead);
+  add(other, "orders", "old"), add(here, "orders", "new");
+  other.open<prices>("prices").update([](auto& all, auto& me) { all.put(me, "tea", "1"); });
+  const auto shown = here.open<prices>("prices");
+  const bool has_new_file = GENERATE(false, true);
+  if (has_new_file) put(other, "dog", "a dog");
   other.export_to(backup);
-  add(here, "orders", "new");
-  if (GENERATE(false, true)) put(here, "dog", "a dog");
-  CHECK_THROWS_WITH(here.restore_from(backup), Contains("'photos' is not restored"));
+  CHECK_THROWS_WITH(here.restore_from(backup), Contains(has_new_file ? "'photos'" : "'prices'"));
   CHECK(read(here, "orders") == word_set{"new"});
-  here.restore_from(backup, {"orders"});
-  CHECK(read(here, "orders") == word_set{"old"});
-  CHECK_THROWS_WITH(here.import_from(backup), Contains("files in 'photos' may"));
+  if (has_new_file) {
+    CHECK_THROWS_WITH(here.import_from(backup), Contains("'photos' has files from a time"));
+  } else {
+    here.restore_from(backup, {"orders", "photos"});
+    CHECK((read(here, "orders") == word_set{"old"} && get(here, "cat") == "a cat"));
+  }
 }
 
 TEST_CASE_METHOD(backups, "a page that hides its last record is noticed") {

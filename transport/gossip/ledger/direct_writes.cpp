@@ -15,7 +15,7 @@ void direct_writes::erase(const std::string& name, instant now) {
   with_.flushes.erased(made.object, std::move(made.delta), now);
 }
 
-bool direct_writes::check_restore(whole_delta& content, std::optional<timestamp> shown, instant now) {
+void direct_writes::check_restore(whole_delta& content, std::optional<timestamp> shown, instant now) {
   const object_key here = in_current_era(with_.objects, content.object);
   with_.opener.prepare_import(here, now);
   const std::shared_ptr<object> state = with_.objects.at(here).state;
@@ -28,7 +28,6 @@ bool direct_writes::check_restore(whole_delta& content, std::optional<timestamp>
                     "so no node would show them. Correct the clock, or use a backup from another node",
                     here.name, (latest.milliseconds() - with_.identity.wall()) / 1000));
   }
-  return state != nullptr;
 }
 
 void direct_writes::restore(std::vector<object_delta> parts, std::optional<timestamp> shown, instant now) {

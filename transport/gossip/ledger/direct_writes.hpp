@@ -48,9 +48,8 @@ class direct_writes {
   void erase(const std::string& name, instant now);
   /// See `engine::restore`.
   void restore(std::vector<object_delta> parts, std::optional<timestamp> shown, instant now);
-  /// Throws if an object would be empty after its restore, because it cannot take the content. Returns false
-  /// if it cannot tell, because the object is not open.
-  bool check_restore(whole_delta& content, std::optional<timestamp> shown, instant now);
+  /// Throws if an object would be empty after its restore, because it cannot take the content.
+  void check_restore(whole_delta& content, std::optional<timestamp> shown, instant now);
   /// Moves a name into a later era on all nodes, with what these have under it.
   void adopt_era(const std::string& name, std::uint64_t era, instant now);
   /// Merges the parts of one object from elsewhere, as if this node had made them in one update. Does nothing
