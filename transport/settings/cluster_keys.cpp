@@ -138,7 +138,7 @@ void cluster_keys::rotate() const {
   if (!is_shared(save_timeout))
     throw std::runtime_error(
         "no other member has the new key yet, so the old one stays in use. Try again when another "
-        "machine runs, or revoke those that are gone for good");
+        "machine runs, or revoke and forget those that are gone for good");
   folder_.use_next_key();
 }
 

@@ -193,7 +193,7 @@ TEST_CASE("a jump that persists is accepted") {
   }
 }
 
-TEST_CASE("a TTL that begins right after a jump lasts as long as it says") {
+TEST_CASE("a TTL that begins during an ignored jump counts from the later of the two times") {
   machine m;
   const bool forward = GENERATE(false, true);
   m.wall += forward ? hour : -hour;
