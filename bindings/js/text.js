@@ -315,6 +315,7 @@ export class Text extends EventTarget {
     while (this.#news.length !== 0 && !this.#held) {
       const { seen, text, runs, known, steps: entries, size, most, people, marks = [] } = this.#news[0];
       if (text !== undefined && this.#asking) return;  // until it is known whether the node has the changes
+      if (this.#asking && entries?.some(([, id]) => id === this.#request?.id)) return;  // only the answer says that it has saved them
       this.#news.shift();
       if (text === undefined ? this.seen === 0 : seen <= this.seen) continue;  // the whole text is on its way, or came twice
       const steps = [];

@@ -237,6 +237,21 @@ const cases = {
     await ask("merge", 0, 1);
     return "Dear Bob. Come on Tuesday.";
   },
+  async "an edit that the node has shown but not saved survives its restart"() {
+    const ann = new Page(0);
+    await settle(ann);
+    ann.type(0, "milk");
+    await done();
+    await ask("ask", 0, ann.browser.requests[0].body);
+    ann.gateway = (request) => request.do === "edit" ? [500, { error: "The disk is full." }] : undefined;
+    await settle(ann, ann);
+    await ask("reset");
+    ann.browser.disconnect();
+    ann.gateway = undefined;
+    await settle(ann, ann, ann, ann);
+    assert(ann.hearsay.saved);
+    return "milk";
+  },
   async "a mark waits for its text, too"() {
     const ann = await moved_page((page) => page.text.mark(18, 24, "bold"));
     ann.gateway = (request) => request.do === "mark" ? [409, { error: "Load it again.", refused: true }] : undefined;
