@@ -118,6 +118,7 @@ void bridge::stop(bool within_script) {
   if (within_script) open_ = {};
   settled([](keyspace&, hearsay::replica&) {});
   worker_ = {};
+  deliveries_.announce(trusted_time());
   if (!node_.leave_for_now())
     given_.node.log(
         "the handover has failed, so the other servers may lack the last writes of this one. If it has a "

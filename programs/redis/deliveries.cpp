@@ -14,10 +14,14 @@ deliveries::deliveries(const settings& given, hearsay::node& node, const servers
     : given_(given), node_(node), servers_(others), state_(std::move(state)) {}
 
 void deliveries::announce(std::int64_t now, std::int64_t needed) {
-  constexpr std::size_t most_processes = 16;  // tags are short
   const auto steady = std::chrono::steady_clock::now();
   if (steady < next_announcement_ || (needed < announced_ && announced_ <= now + clock_tolerance)) return;
   next_announcement_ = steady + std::chrono::seconds(2);
+  announce(now);
+}
+
+void deliveries::announce(std::int64_t now) {
+  constexpr std::size_t most_processes = 16;  // tags are short
   std::string text = std::to_string(now);
   std::size_t named = 0;
   const servers::server own = servers_.all()[given_.node.name];
@@ -39,10 +43,10 @@ std::int64_t deliveries::complete_until() const {
 
 std::int64_t deliveries::delivered_by(const hearsay::membership::member& server) const {
   using hearsay::membership::status;
-  if (server.status == status::left) return never;  // it has handed over its writes
   const auto tag = server.profile.tags.find(delivered_tag);
-  if (tag == server.profile.tags.end())  // another program, or the module of version 0.2
-    return server.status == status::alive ? never : 0;
+  if (tag == server.profile.tags.end())  // another program, or an older module
+    return server.status == status::alive || server.status == status::left ? never : 0;
+  // Also for a server that has shut down, since it can start again and extend a TTL before this one knows.
   std::istringstream words(tag->second);
   std::int64_t time = 0;
   words >> time;

@@ -25,6 +25,8 @@ class deliveries {
   /// Announces that the state has this server's writes until `now`, if the last announcement is not after
   /// `needed`, or was made by a clock that was ahead. Does so every two seconds at most.
   void announce(std::int64_t now, std::int64_t needed);
+  /// The same in any case.
+  void announce(std::int64_t now);
   /// The state has all that any server has written before this time of its own clock.
   std::int64_t complete_until() const;
 

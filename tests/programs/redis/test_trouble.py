@@ -72,6 +72,26 @@ class Trouble(Case):
         gone.start()
         until(lambda: statuses(b).get("gone"), "alive")
 
+    def test_a_server_that_has_shut_down_keeps_a_key_whose_ttl_it_extends_alone(self):
+        a = self.server("name", "a", faults=True)
+        b = self.server("name", "b", "seed", a.endpoint, faults=True)
+        a("SET cart 1 EX 600"), a("SET early 1 EX 100")
+        self.settle([a, b])
+        a.faults(slept=200)
+        for each in a, b:
+            each.process.terminate()
+            self.assertEqual(each.process.wait(), 0)
+            each.kill()
+        self.assertEqual((a.start()("PERSIST cart"), a("HEARSAY.SYNC 1 60000")), (1, 1))
+        a.kill()
+        b.faults(slept=1000)
+        b.start()
+        until(lambda: stored(b) < 2)  # it frees the key that had expired when a shut down
+        self.assertEqual((statuses(b)["a"], stored(b)), ("left", 1))
+        a.faults(slept=1000)
+        a.start()
+        until(lambda: (a("GET cart"), b("GET cart")), ("1", "1"))
+
     def test_sharing_goes_on_when_a_clock_is_set_back(self):
         a, b = both = self.cluster(2, "delay", "300", faults=True)
         self.settle(both)
