@@ -15,6 +15,17 @@ struct clocks : one_server {
     REQUIRE(all.run(1min, [&] { return ann.link->is_admitted(); }));
   }
   void restart() { ann.crash(), ann.start(), connect(); }
+  /// Revokes Ann at a server whose clock is wrong for that moment. Only a new token may get her in again.
+  void check_revocation(std::int64_t error) {
+    server.clock_error = error;
+    server.core->revoke("ann", all.now), server.serve();
+    CHECK(stats().channels == 0);
+    server.clock_error = 0;
+    all.run(5min);
+    CHECK(stats().channels == 0);
+    ann.fixed_token = all.token_for(ann.token);
+    restart();
+  }
   bool is_right() const {
     return std::abs(static_cast<std::int64_t>(ann.engine->self().time().wall() - all.wall())) < 100;
   }
@@ -67,15 +78,7 @@ TEST_CASE_METHOD(clocks, "after a revocation by a clock that was ahead, only new
   ann.token.valid = 1h;
   ann.fixed_token = all.token_for(ann.token);
   connect();
-  for (const std::int64_t error : {day, std::int64_t{0}}) {
-    server.clock_error = error;
-    server.core->revoke("ann", all.now), server.serve();
-    server.clock_error = 0;
-    all.run(5min);
-    CHECK(stats().channels == 0);
-    ann.fixed_token = all.token_for(ann.token);
-    restart();
-  }
+  for (const std::int64_t error : {day, std::int64_t{0}}) check_revocation(error);
 }
 
 TEST_CASE_METHOD(one_server, "a clock that goes back admits no token that was valid at the revocation") {
@@ -89,14 +92,7 @@ TEST_CASE_METHOD(one_server, "a clock that goes back admits no token that was va
 TEST_CASE_METHOD(clocks, "a revocation by a clock that was set back shuts its user out") {
   ann.fixed_token = all.token_for(ann.token);
   restart();
-  server.clock_error = GENERATE(-minute / 2, -day);
-  server.core->revoke("ann", all.now), server.serve();
-  CHECK(stats().channels == 0);
-  server.clock_error = 0;
-  all.run(5min);
-  CHECK(stats().channels == 0);
-  ann.fixed_token = all.token_for(ann.token);
-  restart();
+  check_revocation(GENERATE(-minute / 2, -day));
 }
 
 TEST_CASE_METHOD(one_server, "a revocation covers a known token when the largest lead is an hour old") {

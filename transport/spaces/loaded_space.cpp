@@ -25,11 +25,11 @@ gossip::options engine_options(const server_options& of) {
   return made;
 }
 
-loaded_space::loaded_space(const std::string& name, gossip::options options, const time_source& time,
-                           store& disk, std::uint64_t seed, instant now)
+loaded_space::loaded_space(const std::string& name, const server_options& options, store& disk,
+                           std::uint64_t seed, instant now)
     : storage_(std::make_shared<space_storage>(disk, name)),
-      engine_(with_storage(std::move(options), storage_), replica(replica_id{seed | 1}, clock(time)), seed,
-              now),
+      engine_(with_storage(engine_options(options), storage_),
+              replica(replica_id{seed | 1}, clock(options.time)), seed, now),
       size_(engine_, *storage_, now) {
   weigh_if_due();
 }

@@ -20,8 +20,8 @@ gossip::options engine_options(const server_options& of);
 class loaded_space {
  public:
   /// Reads the store, and merges the objects. Runs on any thread. Throws what the store throws.
-  loaded_space(const std::string& name, gossip::options options, const time_source& time, store& disk,
-               std::uint64_t seed, instant now);
+  loaded_space(const std::string& name, const server_options& options, store& disk, std::uint64_t seed,
+               instant now);
 
   gossip::engine& engine() { return engine_; }
   const gossip::engine& engine() const { return engine_; }

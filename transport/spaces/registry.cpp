@@ -8,8 +8,8 @@ namespace hearsay::spaces {
 registry::registry(space_table& table, const server_options& options, instant now)
     : table_(table),
       options_(options),
-      lists_(table.pin(space_name, registry_lists::options_for(options),
-                       std::bind_front(&registry::after_step, this), now),
+      lists_(table.pin(space_name, registry_lists::make_object, std::bind_front(&registry::after_step, this),
+                       now),
              now) {}
 
 void registry::after_step(instant now) {

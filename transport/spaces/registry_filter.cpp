@@ -4,14 +4,23 @@
 #include <utility>
 
 namespace hearsay::spaces {
+namespace {
+
+gossip::options filter_options(const server_options& of) {
+  gossip::options made = engine_options(of);
+  made.make_object = registry_lists::make_object;
+  return made;
+}
+
+}  // namespace
 
 registry_filter::registry_filter(const needs& with, link partner, std::string prefix, std::uint64_t seed,
                                  instant now)
     : with_(with),
       partner_(partner),
       prefix_(std::move(prefix)),
-      engine_(registry_lists::options_for(with.options),
-              replica(replica_id{seed | 1}, clock(with.options.time)), seed, now),
+      engine_(filter_options(with.options), replica(replica_id{seed | 1}, clock(with.options.time)), seed,
+              now),
       lists_(engine_, now) {
   engine_.attach(partner_.endpoint(), partner_.placeholder(), gossip::role::server, now);
 }

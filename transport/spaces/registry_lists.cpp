@@ -1,22 +1,16 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/spaces/registry_lists.hpp"
 
-#include "transport/spaces/loaded_space.hpp"
-
 namespace hearsay::spaces {
 
-gossip::options registry_lists::options_for(const server_options& server) {
-  gossip::options made = engine_options(server);
-  // The program may serve the same types with a mutex, and the engine opens an object only in one form.
-  made.make_object = [](const std::string& name, std::uint32_t type,
-                        const wire::limits& most) -> std::shared_ptr<gossip::object> {
-    if (type == gossip::type_tag(type_name<names>()))
-      return std::make_shared<gossip::replicated<names>>(name, most);
-    if (type == gossip::type_tag(type_name<times>()))
-      return std::make_shared<gossip::replicated<times>>(name, most);
-    return nullptr;
-  };
-  return made;
+// The program may serve the same types with a mutex, and the engine opens an object only in one form.
+std::shared_ptr<gossip::object> registry_lists::make_object(const std::string& name, std::uint32_t type,
+                                                            const wire::limits& most) {
+  if (type == gossip::type_tag(type_name<names>()))
+    return std::make_shared<gossip::replicated<names>>(name, most);
+  if (type == gossip::type_tag(type_name<times>()))
+    return std::make_shared<gossip::replicated<times>>(name, most);
+  return nullptr;
 }
 
 registry_lists::registry_lists(gossip::engine& engine, gossip::instant now)

@@ -13,7 +13,6 @@
 #include <hearsay/crdt/lww_map.hpp>
 #include <hearsay/crdt/or_set.hpp>
 #include <hearsay/gossip/engine.hpp>
-#include <hearsay/spaces/server.hpp>
 
 namespace hearsay::spaces {
 
@@ -28,8 +27,9 @@ struct registry_entries {
 /// The two objects of a `registry` in one engine.
 class registry_lists {
  public:
-  /// The options of that engine.
-  static gossip::options options_for(const server_options& server);
+  /// For the options of that engine.
+  static std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
+                                                     const wire::limits& most);
 
   registry_lists(gossip::engine& engine, gossip::instant now);
   registry_lists(const registry_lists&) = delete;

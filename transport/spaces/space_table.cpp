@@ -21,14 +21,13 @@ space_table::entry& space_table::entry_for(const std::string& name) {
   return *found;
 }
 
-gossip::engine& space_table::pin(const std::string& name, gossip::options options,
+gossip::engine& space_table::pin(const std::string& name, decltype(server_options::make_object) types,
                                  std::function<void(instant)> after_step, instant now) {
   pinned_ = &entry_for(name);
   after_step_ = std::move(after_step);
-  wake(*pinned_,
-       std::make_unique<loaded_space>(name, std::move(options), with_.options.time, with_.disk,
-                                      with_.random(), now),
-       now);
+  server_options own = with_.options;
+  own.make_object = std::move(types);
+  wake(*pinned_, std::make_unique<loaded_space>(name, own, with_.disk, with_.random(), now), now);
   schedule(*pinned_, now);
   return pinned_->live()->engine();
 }
@@ -228,8 +227,7 @@ void space_table::load(entry& of, instant now) {
   read(
       of,
       [&with = with_, name = of.name(), seed = with_.random(), now, loaded] {
-        *loaded = std::make_unique<loaded_space>(name, engine_options(with.options), with.options.time,
-                                                 with.disk, seed, now);
+        *loaded = std::make_unique<loaded_space>(name, with.options, with.disk, seed, now);
       },
       [this, loaded](entry& still, instant then) { wake(still, std::move(*loaded), then); });
 }

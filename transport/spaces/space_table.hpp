@@ -52,8 +52,9 @@ class space_table {
   explicit space_table(const needs& with) : with_(with) {}
 
   /// Loads a space at once, and keeps it loaded until `stop`. Partners without a prefix share it. Calls
-  /// `after_step` before each of its writes reaches the store.
-  gossip::engine& pin(const std::string& name, gossip::options options,
+  /// `after_step` before each of its writes reaches the store. `types` takes the place of
+  /// `server_options::make_object`.
+  gossip::engine& pin(const std::string& name, decltype(server_options::make_object) types,
                       std::function<void(instant)> after_step, instant now);
   /// Passes on what the caller has done with that engine. Returns the store's number of its last write.
   std::uint64_t serve_pinned(instant now);
