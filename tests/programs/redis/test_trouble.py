@@ -92,6 +92,13 @@ class Trouble(Case):
         a.start()
         until(lambda: (a("GET cart"), b("GET cart")), ("1", "1"))
 
+        b("EXPIRE cart 100")
+        a.process.terminate()
+        self.assertEqual(a.process.wait(), 0)
+        b.faults(slept=2000)
+        until(lambda: b("HEARSAY.FORGET a"), "OK")
+        until(lambda: (sorted(statuses(b)), stored(b)), (["b"], 0))
+
     def test_sharing_goes_on_when_a_clock_is_set_back(self):
         a, b = both = self.cluster(2, "delay", "300", faults=True)
         self.settle(both)
