@@ -56,9 +56,18 @@ const ticked = new Set();  // the notes in which this page has changed a check b
 async function with_text(note, use) {
   const text = node.text("text " + note);
   await text.ready();
-  use(text);
+  await use(text);
   text.close();
 }
+
+const next_change = (of) => new Promise((done) => of.addEventListener("change", done, { once: true }));
+const untidy = (text) => tidy_boxes(text).length !== 0;
+
+// Two people who tick a box at the same time leave two characters in it. The note can show them before the text has them.
+const tidy = (note) => with_text(note, async (text) => {
+  while (untidy(notes.get(note)?.text ?? "") && !untidy(text.value)) await Promise.race([next_change(text), next_change(notes)]);
+  text.apply(tidy_boxes(text.value));
+});
 
 const acts = {
   open: (id) => editor.open(id),
@@ -249,7 +258,7 @@ notes.addEventListener("change", ({ detail: { keys } }) => {
   for (const note of changed) {
     const before = JSON.stringify(cards.notes.get(note.id));
     cards.set(note);
-    if (ticked.has(note.id) && tidy_boxes(note.text).length !== 0) with_text(note.id, (text) => text.apply(tidy_boxes(text.value)));
+    if (ticked.has(note.id) && untidy(note.text)) tidy(note.id);
     if (!known || note.from === node.me || before === JSON.stringify(note)) continue;
     cards.flash(note.id);
     announce(note);

@@ -19,6 +19,18 @@ await ann.evaluate(`Promise.all([import("/hearsay.js"), import("/field.js")]).th
 })`);
 const field = () => ann.evaluate("field.value");
 
+// In a page: the answers to its edits arrive after `release()`, so its texts lag behind its maps.
+function hold_answers_to_edits() {
+  const { fetch, JSON: { parse } } = globalThis;
+  const released = new Promise((release) => Object.assign(globalThis, { release, heard: "" }));
+  JSON.parse = (text) => (globalThis.heard += text, parse(text));
+  globalThis.fetch = async (address, options) => {
+    const answer = await fetch(address, options);
+    if (options?.body?.includes('"do":"edit"')) await released;
+    return answer;
+  };
+}
+
 const steps = {
   async "a field that is bound again, after its text and its node were closed, saves"() {
     await ann.evaluate("edit(text, field)(), text.close(), node.close(), void (window.unbind = edit(text, field))");
@@ -115,9 +127,12 @@ const steps = {
       await until(() => page.$eval("#text", (text) => text.value.includes("[ ]")));
     }
     const text = await pages[0].$eval("#text", (text) => text.value);
+    for (const page of pages) await page.evaluate(hold_answers_to_edits);
     board.process.kill("SIGSTOP");
     for (const page of pages) await page.$$eval("#reading input", (all) => all[1].click());
     board.process.kill("SIGCONT");
+    for (const page of pages) await until(() => page.evaluate("heard.includes('[xx]')"));
+    for (const page of pages) await page.evaluate("release()");
     for (const page of pages) await until(async () => (await page.$$(".note input:checked")).length, 2);
     for (const page of pages) await until(() => page.$eval("#text", (text) => text.value), text.replace("[ ]", "[x]"));
   },
