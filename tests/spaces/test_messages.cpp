@@ -24,7 +24,7 @@ TEST_CASE("the messages keep their bytes, and later kinds and fields are ignored
       {"relayed", relayed{"a", frame}},
       {"rested", rested{"a", {7}}},
       {"probe", probe{}},
-      {"pulse", pulse{true}},
+      {"pulse with time", pulse{true, 5}},
       {"caller_id", caller_id{300}},
       {"handover", handover{1, {.batches = {{{2}, 3}}, .tickets = {{{4}}}}}}};
   CHECK(all.size() == std::variant_size_v<message>);
@@ -39,6 +39,7 @@ TEST_CASE("the messages keep their bytes, and later kinds and fields are ignored
   const hearsay::bytes of_version_0_4 = file.take("joined");
   CHECK(encode(joined{1, "u", true, 300, 2, 3}) == of_version_0_4);
   CHECK(std::get<joined>(decode(of_version_0_4).value()).issued == 0);
+  CHECK(encode(pulse{true}) == file.take("pulse"));
   CHECK_FALSE(decode(frame));
 }
 

@@ -68,10 +68,30 @@ TEST_CASE_METHOD(clocks, "a client does not take the time of a wrong server") {
   CHECK(is_right());
 }
 
-TEST_CASE_METHOD(clocks, "a slow answer does not move the clock of a client") {
+TEST_CASE_METHOD(clocks, "a replica does not take the time of a server that a new token contradicts") {
+  server.clock_error = day;
+  restart();
+  CHECK(ann.server_time == 0);
+}
+
+TEST_CASE_METHOD(clocks, "a client asks for the time again when the clock of its server is corrected") {
+  server.clock_error = GENERATE(-minute / 2, minute, day);
+  restart();
+  all.run(1min);
+  server.clock_error = 0;
+  const std::uint64_t corrected = all.wall();
+  all.run(25s);
+  CHECK((corrected <= ann.server_time && ann.server_time <= all.wall()));
+}
+
+TEST_CASE_METHOD(clocks, "a slow answer neither moves the clock of a client, nor costs a token") {
   all.latency = 3s;
   restart();
   CHECK(is_right());
+  const std::uint64_t first = ann.server_time;
+  all.latency = 8s;
+  all.run(5min);
+  CHECK(ann.server_time == first);
 }
 
 TEST_CASE_METHOD(clocks, "after a revocation by a clock that was ahead, only new tokens get in") {
@@ -170,6 +190,33 @@ TEST_CASE_METHOD(fast_counter,
   CHECK(ann.engine->caught_up());
   CHECK(ann.engine->objects().incomplete().empty());
   CHECK(server->core->copy_of("list", all.now)()->objects().incomplete().empty());
+}
+
+TEST_CASE_METHOD(fast_counter, "no space moves to a server whose clock is ahead, until it has all entries") {
+  device& ann = all.add_device();
+  count_and_restart(ann);
+  ann.crash();
+  server_machine& second = all.add_server();
+  second.clock_error = day;
+  second.follow(*server, "list");
+  REQUIRE(all.run(1min,
+                  [&] { return second.core->stats().partners == 1 && second.core->stats().comparing == 0; }));
+  CHECK_THAT(second.core->stats().outages.at(0), Catch::Contains("s behind this server's"));
+  all.run(GENERATE(1s, 600s));
+  CHECK_THAT(server->core->stats().outages.at(0), Catch::Contains("s ahead of this server's"));
+  CHECK(server->core->followers_of("list").empty());
+
+  second.clock_error = 0;
+  const auto checksum = [&](server_machine& at) {
+    const auto copy = at.core->copy_of("list", all.now)();
+    return copy->versions().hash() + copy->objects().incomplete().size();
+  };
+  REQUIRE(all.run(3min, [&] {
+    return !server->core->followers_of("list").empty() && checksum(*server) == checksum(second);
+  }));
+  CHECK(second.core->stats().outages.empty());
+  const auto copy = second.core->copy_of("list", all.now)();
+  CHECK(copy->open<counts>("views", all.now)->read([](const counts& state) { return state.contains("a"); }));
 }
 
 TEST_CASE("a client completes an object, although each of its requests has to wake the space") {

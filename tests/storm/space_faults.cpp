@@ -110,7 +110,7 @@ void spaces::disturb() {
     note(machine.name, "starts");
     return machine.start();
   }
-  switch (draw.below(9)) {
+  switch (draw.below(10)) {
     case 0:
       note(machine.name, "crashes");
       return machine.crash(draw.one_in(4));
@@ -126,6 +126,7 @@ void spaces::disturb() {
     case 4:
       note(machine.name, "revokes", user.name);
       machine.core->revoke(user.name, now());
+      if (has_set_clocks_) locked_out_[user.name] = now() + 15s;
       return machine.serve();
     case 5:
       if (user.reader || user.demoted || !draw.one_in(6)) return;
@@ -142,6 +143,10 @@ void spaces::disturb() {
       for (const std::uint64_t each : world.connections_of(machine)) world.pause(each, machine, until);
       return;
     }
+    case 7:
+      has_set_clocks_ = true;
+      machine.clock_error = draw.one_in(2) ? 0 : static_cast<std::int64_t>(draw.below(10'000)) - 5'000;
+      return note(machine.name, "has its clock set", fmt::format("to {} ms", machine.clock_error));
     default:
       note(machine.name, "loses a connection");
       if (const auto open = world.connections_of(machine); !open.empty()) world.cut(draw.any_of(open));

@@ -178,9 +178,14 @@ void spaces::move(const std::string& space, bool trusts_status) {
   spaces_test::server_machine& to = servers.back().machine;
   to.follow(from, space);
   stop(servers.back());
+  if (moved_.empty() && draw.one_in(4)) note(to.name, "is ahead in a move"), to.clock_error = 120'000;
   to.start();
   const auto may_switch = [&] { return to.core->stats().partners == 1 && to.core->stats().comparing == 0; };
   require(within(10min, may_switch), "the status never allows the switch");
+  if (to.clock_error != 0) {
+    require(!to.core->stats().outages.empty(), "the status allows a switch to a server that ends TTLs early");
+    to.clock_error = 0;
+  }
   if (!trusts_status) run(1min);
   const auto checksum = [&](spaces_test::server_machine& at) {
     return at.core->copy_of(space, now())()->versions().hash();
@@ -230,7 +235,8 @@ deployment::confirmation spaces::wait_for_copies(process& at, std::size_t wanted
 // A program would give up now. The storm goes on waiting, because the updates still have to arrive.
 void spaces::check_refusal(const process& at) {
   ++counts["refused waits"];
-  require(at.demoted || has_small_spaces_, at.name + " is refused without a reason");
+  require(at.demoted || has_small_spaces_ || now() < locked_out_[at.name],
+          at.name + " is refused without a reason");
 }
 
 void spaces::isolate(process& which) {
@@ -246,6 +252,7 @@ void spaces::heal() {
     limits.memory_bytes = usual.memory_bytes;
     limits.space_bytes = usual.space_bytes;
     each.machine.disk_hangs = each.machine.disk.filled = false;
+    each.machine.clock_error = 0;
     if (!each.machine.core) each.machine.start();
   }
   for (process& each : processes) {

@@ -78,7 +78,8 @@ class spaces : public deployment {
   std::map<std::size_t, copy> connected_;  // the disk of the server that each client has heard last
   std::set<std::size_t> tabs_;
   std::set<std::string> moved_;
-  bool has_small_spaces_ = false;
+  bool has_small_spaces_ = false, has_set_clocks_ = false;
+  std::map<std::string, instant> locked_out_;  // until then, since a revocation may be dated ahead
   std::optional<server_backup> backup_;
 };
 

@@ -81,8 +81,9 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
           "imports", "folds", "continued writer ids", "refused deltas", "exports after an absence"});
   demand("spaces", {"deletes a space", "moves a space", "moves a second space", "frames between tabs",
                     "has a damaged record", "returns", "continued writer ids", "is frozen", "refused waits",
-                    "becomes a reader", "gets a copied folder", "leaves its page", "shares its socket"});
-  if (seeds.size() >= 1000) demand("spaces", {"full spaces"});
+                    "becomes a reader", "gets a copied folder", "leaves its page", "shares its socket",
+                    "has its clock set"});
+  if (seeds.size() >= 1000) demand("spaces", {"full spaces", "is ahead in a move"});
 }
 
 }  // namespace storm::storm_test

@@ -76,7 +76,7 @@ bool erase_moved_space(server_thread& server, const std::string& space, const st
     if (std::ranges::none_of(of.followers_of(space), has_made_it))
       throw std::invalid_argument(fmt::format(
           "the checksum {:?} is from no server that follows this one for '{}': let the new server follow "
-          "this one, and not the reverse, and read the checksum there again",
+          "this one, and not the reverse, check that their clocks agree, and read the checksum there again",
           checksum, space));
     // From now on, each update that this server has confirmed is on its disk.
     of.hold(space, now);

@@ -104,7 +104,9 @@ void channels::on_frame(server::connection from, carried body, instant now) {
 }
 
 void channels::on_probe(server::connection from) {
-  if (has_open(from)) with_.out.send(of_connection(from).first->first, pulse{with_.disk.failure().empty()});
+  if (has_open(from))
+    with_.out.send(of_connection(from).first->first,
+                   pulse{with_.disk.failure().empty(), with_.options.time()});
 }
 
 void channels::on_handover(server::connection from, handover body, instant now) {

@@ -163,11 +163,13 @@ struct probe {
 
 /// The answer. A server that cannot save also sends it after `joined`.
 struct pulse {
-  bool saves{};  ///< false while its disk fails or hangs
+  bool saves{};          ///< false while its disk fails or hangs
+  std::uint64_t time{};  ///< see `joined`; 0 if it is not known
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(saves);
+    gossip::appended(archive, time);
   }
 };
 

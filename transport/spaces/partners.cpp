@@ -38,13 +38,15 @@ void partners::on(server::connection from, caller_id body, instant now) {
 }
 
 std::vector<std::uint64_t> partners::followers_of(const std::string& space) const {
-  std::vector<std::uint64_t> found, followed;
+  std::vector<std::uint64_t> found, unfit;
   for (const auto& [which, its_process] : processes_) {
-    if (has(which) && space.starts_with(all_.at(which).prefix))
-      (all_.at(which).dialled ? followed : found).push_back(its_process);
+    if (!has(which) || !space.starts_with(all_.at(which).prefix)) continue;
+    // A follower with another time may have dropped entries that this server has.
+    const partner& at = all_.at(which);
+    (at.dialled || at.clock_lead != 0 ? unfit : found).push_back(its_process);
   }
   // Two servers that follow each other could each erase a space with the checksum of the other one.
-  std::erase_if(found, [&](std::uint64_t each) { return std::ranges::count(followed, each) != 0; });
+  std::erase_if(found, [&](std::uint64_t each) { return std::ranges::count(unfit, each) != 0; });
   return found;
 }
 
@@ -79,6 +81,7 @@ void partners::on(server::connection from, follow body, instant now) {
 void partners::admit(server::connection which, partner& at, instant now) {
   at.admitted = true;
   on_heard(which, now);
+  send_probe(which, at, now);  // its answer precedes the list, without which no space counts as equal
   at.next_page = "";
   ++with_.stats.partners;
   if (at.dialled) with_.outages.on_own_token_accepted();
@@ -141,6 +144,20 @@ void partners::on_heard(server::connection from, instant now) {
   notice_own_pause(at, now);
   at.probe_at = now + probe_pause;
   if (at.stale_until <= now) at.silence = {};
+}
+
+void partners::send_probe(server::connection to, partner& at, instant now) {
+  at.time.on_probe(now);
+  with_.out.send({to}, probe());  // version 0.4 ignores it, but makes rounds for its registry
+}
+
+void partners::on(server::connection from, const pulse& body, instant now) {
+  if (has(from)) all_.at(from).time.on_pulse(body.time, now);
+}
+
+std::int64_t partners::clock_lead() const {
+  const auto wrong = std::ranges::find_if(all_, [](const auto& each) { return each.second.clock_lead != 0; });
+  return wrong == all_.end() ? 0 : wrong->second.clock_lead;
 }
 
 bool partners::has_silent(duration time) const {
@@ -238,8 +255,10 @@ void partners::tick(instant now) {
       notice_own_pause(each, now);
       each.probe_at = now + probe_pause;
       each.silence += probe_pause;
-      with_.out.send({which}, probe());  // version 0.4 ignores it, but makes rounds for its registry
+      send_probe(which, each, now);
     }
+    if (each.time.next() <= now) send_probe(which, each, now);
+    each.clock_lead = each.time.lead(with_.options.time(), now);
     if (answer_due(each) <= now) send_page(which, each);
     if (!may_request(which, each)) continue;
     if (each.next_page->empty()) each.overdue = now + list_patience;
@@ -251,8 +270,8 @@ instant partners::next() const {
   instant first = instant::max();
   for (const auto& [which, each] : all_) {
     if (each.filter) first = std::min(first, each.filter->next());
-    first = std::min(
-        {first, each.probe_at, answer_due(each), may_request(which, each) ? instant{0} : each.expires});
+    first = std::min({first, each.probe_at, each.time.next(), answer_due(each),
+                      may_request(which, each) ? instant{0} : each.expires});
   }
   return first;
 }

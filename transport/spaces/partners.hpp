@@ -8,6 +8,7 @@
 #include <string>
 
 #include "transport/spaces/moved_spaces.hpp"
+#include "transport/spaces/partner_clock.hpp"
 #include "transport/spaces/registry_filter.hpp"
 #include "transport/spaces/token_checks.hpp"
 
@@ -57,6 +58,7 @@ class partners {
   void on(server::connection from, const listed& body, instant now);
   void on(server::connection from, relayed body, instant now);
   void on(server::connection from, const rested& body, instant now);
+  void on(server::connection from, const pulse& body, instant now);
   /// Logs why a partner has refused this server. The connection is added to `post::stuck`.
   void on_refused(server::connection by, const std::string& why, instant now);
   void drop(server::connection which, instant now);
@@ -73,6 +75,8 @@ class partners {
   std::size_t unknown() const;
   /// True if a partner has sent nothing for this time.
   bool has_silent(duration time) const;
+  /// `partner_clock::lead` of the first partner for which that is not 0.
+  std::int64_t clock_lead() const;
 
   /// Requests pages, runs the filters, and ends the connections whose tokens have expired.
   void tick(instant now);
@@ -85,17 +89,20 @@ class partners {
     std::optional<grant> allowed{};  // of a partner that has dialled this server
     instant expires = instant::max();
     instant probe_at = instant::max();
-    duration silence{0};                        // at the last probe
-    instant stale_until{0};                     // see `notice_own_pause`
-    std::optional<std::string> next_page{};     // to request
-    bool listed = false;                        // its last page has arrived
-    instant overdue = instant::max();           // when its first page is
-    std::optional<std::string> asked_page{};    // by it
-    bool listing = false;                       // while this server reads that page
+    duration silence{0};                      // at the last probe
+    instant stale_until{0};                   // see `notice_own_pause`
+    std::optional<std::string> next_page{};   // to request
+    bool listed = false;                      // its last page has arrived
+    instant overdue = instant::max();         // when its first page is
+    std::optional<std::string> asked_page{};  // by it
+    bool listing = false;                     // while this server reads that page
+    partner_clock time{};
+    std::int64_t clock_lead = 0;                // at the last tick
     std::unique_ptr<registry_filter> filter{};  // of an admitted partner with a prefix
   };
 
   static void notice_own_pause(partner& at, instant now);
+  void send_probe(server::connection to, partner& at, instant now);
   bool is_only_link(const partner& at) const;
   bool may_request(server::connection which, const partner& at) const;
   instant answer_due(const partner& at) const;

@@ -77,7 +77,8 @@ struct server::parts {
   void on(connection from, join body, instant now) { channels.on_join(from, std::move(body), now); }
   void on(connection from, carried body, instant now) { channels.on_frame(from, std::move(body), now); }
   void on(connection from, probe, instant) {
-    partners.has(from) ? out.send({from}, pulse{disk.failure().empty()}) : channels.on_probe(from);
+    partners.has(from) ? out.send({from}, pulse{disk.failure().empty(), options.time()})
+                       : channels.on_probe(from);
   }
   void on(connection from, handover body, instant now) { channels.on_handover(from, std::move(body), now); }
   void on(connection from, retry body, instant now) {
@@ -289,6 +290,12 @@ server_stats server::stats() const {
   if (parts_->partners.has_silent(outages::least_time))
     all.outages.emplace_back(
         "a partner is connected, but does not answer. Check that server, and the network");
+  if (const std::int64_t lead = parts_->partners.clock_lead(); lead != 0)
+    all.outages.push_back(
+        fmt::format("the clock of a partner is {} s {} this server's. Correct the wrong one, since the "
+                    "server that is ahead "
+                    "drops entries with a TTL too early",
+                    std::abs(lead) / 1000, lead > 0 ? "ahead of" : "behind"));
   all.comparing += parts_->partners.unknown();  // each may have any number of further spaces
   return all;
 }
