@@ -68,30 +68,38 @@ TEST_CASE_METHOD(clocks, "a client does not take the time of a wrong server") {
   CHECK(is_right());
 }
 
-TEST_CASE_METHOD(clocks, "a replica does not take the time of a server that a new token contradicts") {
-  server.clock_error = day;
+TEST_CASE_METHOD(clocks, "a client that has followed a wrong server and backend follows their correction") {
+  server.clock_error = GENERATE(-day, day);
+  ann.fixed_token =
+      fmt::format("ann list {} {} {} 0", static_cast<int>(right::write),
+                  all.wall() + static_cast<std::uint64_t>(server.clock_error), all.wall() + 2 * day);
   restart();
-  CHECK(ann.server_time == 0);
-}
-
-TEST_CASE_METHOD(clocks, "a client asks for the time again when the clock of its server is corrected") {
-  server.clock_error = GENERATE(-minute / 2, minute, day);
-  restart();
-  all.run(1min);
+  REQUIRE_FALSE(is_right());
   server.clock_error = 0;
-  const std::uint64_t corrected = all.wall();
   all.run(25s);
-  CHECK((corrected <= ann.server_time && ann.server_time <= all.wall()));
+  CHECK(is_right());
 }
 
-TEST_CASE_METHOD(clocks, "a slow answer neither moves the clock of a client, nor costs a token") {
+TEST_CASE_METHOD(clocks, "a jump of the server's clock neither moves nor disconnects a client") {
+  ann.clock_error = GENERATE(0, 10 * minute);
+  restart();
+  server.clock_error = GENERATE(-day, 5 * day);
+  all.run(5min);
+  CHECK((is_right() && ann.link->is_admitted()));
+}
+
+TEST_CASE_METHOD(clocks, "a slow answer does not move the clock of a client") {
   all.latency = 3s;
   restart();
   CHECK(is_right());
-  const std::uint64_t first = ann.server_time;
-  all.latency = 8s;
-  all.run(5min);
-  CHECK(ann.server_time == first);
+}
+
+TEST_CASE_METHOD(one_server, "a pulse that has waited long does not look like a wrong clock of a partner") {
+  server_machine& second = all.add_server();
+  second.follow(server);
+  all.run(1s);
+  all.latency = 70s;
+  CHECK_FALSE(all.run(10min, [&] { return server.core->followers_of("list").empty(); }));
 }
 
 TEST_CASE_METHOD(clocks, "after a revocation by a clock that was ahead, only new tokens get in") {

@@ -177,10 +177,9 @@ class device final : public machine, spaces::client::host {
   bool has_old_server = false;  ///< if true, it believes that its servers run version 0.4
   bool has_tokens = true;
   std::optional<std::string> fixed_token;
-  std::int64_t clock_error = 0;   ///< in milliseconds
-  std::uint64_t server_time = 0;  ///< the last one that a replica in JavaScript would have taken
-  std::string user;               ///< of its disk
-  bool reads_only = false;        ///< likewise
+  std::int64_t clock_error = 0;  ///< in milliseconds
+  std::string user;              ///< of its disk
+  bool reads_only = false;       ///< likewise
   std::shared_ptr<hearsay::sim::disk> disk;
   std::unique_ptr<gossip::engine> engine;
   std::unique_ptr<spaces::client> link;
@@ -197,7 +196,6 @@ class device final : public machine, spaces::client::host {
   std::size_t unsent() const override;
   void hang_up() override;
   void admit(const std::string& name, bool may_write) override { user = name, reads_only = !may_write; }
-  void on_server_time(std::uint64_t time) override { server_time = time; }
   void pass_on(gossip::outgoing frame) override;
   instant heard_at() const override { return member_ ? member_->heard_at() : instant{0}; }
   void on_silence() override { member_ ? member_->on_silence() : void(); }

@@ -235,14 +235,14 @@ class client::parts {
       return on_refusal(error.what(), now);
     }
     options_.user = body.user;
-    const instant asked_at = std::exchange(answer_by_, instant::max()) - answer_time;
-    if (!client_time::outvotes_server(engine_.self().time(), body)) host_.on_server_time(body.time);
-    const std::int64_t correction = time_.on_joined(engine_.self().time(), body, asked_at, now);
+    host_.on_server_time(body.time);
+    const std::int64_t correction = time_.on_joined(engine_.self().time(), body, now);
     const duration valid =
         std::chrono::milliseconds(std::min<std::uint64_t>(body.valid_ms, gossip::for_ever / 1ms));
     renewed_at_ = now;
     expires_ = now + valid;
     renew_at_ = now + std::max<duration>({valid / 2, valid - renewal_lead, 250ms});
+    const instant asked_at = std::exchange(answer_by_, instant::max()) - answer_time;
     was_expired_ = lacks_right_ = false;
     engine_.set_ban(body.may_write ? write_ban::none : write_ban::reader);
     if (!channel_) {
@@ -280,9 +280,10 @@ class client::parts {
   }
   void on(const pulse& body, instant now) {
     if (!channel_) return;
+    if (body.time != 0) host_.on_pulse_time(body.time);
+    if (const std::int64_t by = time_.on_pulse(engine_.self().time(), body, now)) on_corrected_clock(by, now);
     const bool stable = now - joined_at_ >= stable_after;
     const bool is_fast = channel_->beat.on_pulse(body, now);
-    time_.on_pulse(body, channel_->beat.passed(), now);
     if (is_fast && stable && channel_->damaged_since() == instant::max()) silences_ = 0;
     // Such a server still has its data to read. So the client stays for a while if the others have failed,
     // too.

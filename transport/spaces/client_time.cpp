@@ -10,8 +10,8 @@ namespace hearsay::spaces {
 namespace {
 
 constexpr auto tolerance = static_cast<std::int64_t>(wall_clock::tolerance);
-constexpr std::int64_t fresh_ms = 60'000;  // a token of this age shows the time of the backend
-constexpr std::uint64_t latest = clock_reading::latest;
+constexpr std::int64_t fresh_ms = 60'000;                 // a token of this age shows the time of the backend
+constexpr std::uint64_t latest = std::uint64_t{1} << 47;  // half the range of a `timestamp`
 
 std::int64_t signed_time(std::uint64_t ms) { return static_cast<std::int64_t>(std::min(ms, latest)); }
 
@@ -20,6 +20,10 @@ std::int64_t offset_of(const clock& own, gossip::instant now) {
 }
 
 // `lag` is by how much the client is behind the server.
+bool device_sides_with_server(const clock& own, std::int64_t lag) {
+  return std::abs(own.correction() + lag - own.ignored_jump()) <= tolerance;
+}
+
 bool backend_sides_with_server(const joined& body, std::int64_t lag) {
   if (-lag > signed_time(body.valid_ms)) return true;  // by the client's clock, the token has expired
   if (body.issued == 0) return false;
@@ -34,37 +38,31 @@ bool backend_sides_with_server(const joined& body, std::int64_t lag) {
 
 void client_time::on_join(const clock& own) { asked_at_ = std::min(asked_at_, signed_time(own.wall())); }
 
-bool client_time::outvotes_server(const clock& own, const joined& body) {
-  const std::int64_t wall = signed_time(own.wall());
-  return std::abs(wall - signed_time(body.issued)) <= fresh_ms &&
-         std::abs(signed_time(body.time) - wall) > 2 * fresh_ms;
-}
-
-std::int64_t client_time::on_joined(clock& own, const joined& body, instant asked, instant now) {
-  server_.emplace(body.time, asked, now);
-  server_jumped_ = false;
+std::int64_t client_time::on_joined(clock& own, const joined& body, instant now) {
   const std::int64_t wall = signed_time(own.wall()), server = signed_time(body.time);
   const std::int64_t asked_at = std::exchange(asked_at_, none);
   // The server has read its clock at some time between the question and now. So neither a slow link nor a
   // device that has slept meanwhile looks like a wrong clock.
   std::int64_t lag = server - std::clamp(server, std::min(asked_at, wall), wall);
-  const bool device_agrees = std::abs(own.correction() + lag - own.ignored_jump()) <= tolerance;
   if (asked_at == none || body.time == 0 || body.time >= latest || std::abs(lag) <= tolerance ||
-      !(device_agrees || backend_sides_with_server(body, lag)))
+      !(device_sides_with_server(own, lag) || backend_sides_with_server(body, lag)))
     lag = 0;
   if (lag != 0) own.correct(lag);
   offset_ = offset_of(own, now);
   return lag;
 }
 
-void client_time::on_pulse(const pulse& body, instant asked, instant now) {
-  if (server_ && body.time != 0)
-    server_jumped_ = std::abs(server_->lead_over({body.time, asked, now})) > 2 * tolerance;
+std::int64_t client_time::on_pulse(clock& own, const pulse& body, instant now) {
+  const std::int64_t lag = signed_time(body.time) - signed_time(own.wall());
+  // A smaller difference may be the time for which the pulse was on its way.
+  if (body.time == 0 || std::abs(lag) <= fresh_ms || !device_sides_with_server(own, lag)) return 0;
+  own.correct(lag);
+  offset_ = offset_of(own, now);
+  return lag;
 }
 
 bool client_time::take_jump(const clock& own, instant now) {
-  if (offset_ == none) return false;
-  if (!server_jumped_ && std::abs(offset_of(own, now) - offset_) <= 2 * tolerance) return false;
+  if (offset_ == none || std::abs(offset_of(own, now) - offset_) <= 2 * tolerance) return false;
   offset_ = none;
   return true;
 }

@@ -2,11 +2,9 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 
 #include <hearsay/crdt/clock.hpp>
 
-#include "transport/spaces/clock_reading.hpp"
 #include "transport/spaces/message.hpp"
 
 namespace hearsay::spaces {
@@ -21,23 +19,19 @@ class client_time {
 
   /// Notes that the client sends a token.
   void on_join(const clock& own);
-  /// True if the token is new by the clock of the client, and the server's is far from both.
-  static bool outvotes_server(const clock& own, const joined& body);
   /// Takes the answer. Returns by how many milliseconds it has moved the clock.
-  std::int64_t on_joined(clock& own, const joined& body, instant asked, instant now);
-  /// Takes the answer to a probe.
-  void on_pulse(const pulse& body, instant asked, instant now);
-  /// Returns true once if the clock of the client or that of the server has jumped since `on_joined`, so that
-  /// the client needs another token.
+  std::int64_t on_joined(clock& own, const joined& body, instant now);
+  /// Takes the time in a pulse, and returns the same. A client that has followed a wrong server goes back to
+  /// the clock of its device once that server agrees with it.
+  std::int64_t on_pulse(clock& own, const pulse& body, instant now);
+  /// Returns true once if the clock has jumped since that answer, so that the client needs another one.
   bool take_jump(const clock& own, instant now);
 
  private:
   static constexpr std::int64_t none = INT64_MAX;
 
-  std::int64_t asked_at_ = none;         // by the wall clock, for the oldest token without an answer
-  std::int64_t offset_ = none;           // the wall clock minus the steady one, after the last answer
-  std::optional<clock_reading> server_;  // in that answer
-  bool server_jumped_ = false;
+  std::int64_t asked_at_ = none;  // by the wall clock, for the oldest token without an answer
+  std::int64_t offset_ = none;    // the wall clock minus the steady one, after the last answer
 };
 
 }  // namespace hearsay::spaces

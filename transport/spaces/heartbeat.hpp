@@ -82,8 +82,6 @@ class heartbeat {
   }
   /// True if the server has read what the client has sent at this time.
   bool has_passed(instant sent) const { return sent < passed_; }
-  /// When the probe of the last answer was sent.
-  instant passed() const { return passed_; }
   /// False if the server has said that it cannot save updates.
   bool saves() const { return saves_; }
 

@@ -41,6 +41,8 @@ class client {
     virtual void admit(const std::string& user, bool may_write) = 0;
     /// Takes the wall clock of a server that has admitted this client, in milliseconds.
     virtual void on_server_time(std::uint64_t) {}
+    /// Takes the same from the answer to a probe. No token has been checked by that time.
+    virtual void on_pulse_time(std::uint64_t) {}
     /// Takes a frame for any other peer than the current server, such as a `gossip::role::sibling`.
     virtual void pass_on(gossip::outgoing) {}
     /// If several clients share the connection: when it has last brought a message for any of them.

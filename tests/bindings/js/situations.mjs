@@ -164,6 +164,25 @@ test("a device that was away for a month brings its writes, and nothing that oth
   }
 });
 
+test("a replica follows the correction of its server's clock, but no jump of it", async (t) => {
+  if (!process.env.FAKETIME_LIBRARY) return console.log("skipped: libfaketime is missing");
+  const hub = await server(), file = `${folder()}/clock`, lasting = token("ann", "list", "write", 3 * 86_400);
+  const set_clock = (seconds) => (fs.writeFileSync(`${file}.new`, `+${seconds}`), fs.renameSync(`${file}.new`, file));
+  set_clock(86_400), await hub.kill();
+  await hub.start({ LD_PRELOAD: process.env.FAKETIME_LIBRARY, FAKETIME_TIMESTAMP_FILE: file, FAKETIME_NO_CACHE: "1", FAKETIME_DONT_FAKE_MONOTONIC: "1" });
+  const ann = await client(t, hub, "ann", { token: lasting });
+  await ann.ready(), set_clock(0);
+  const bob = await client(t, hub, "bob");
+  bob.expiring_map("codes").set("bob", "1", { lifetime: 3_600_000 }), await bob.sync();
+  await until(() => ann.expiring_map("codes").get("bob"), "1");
+
+  set_clock(86_400);
+  for (const end = performance.now() + 3000; performance.now() < end;) {  // a pulse follows a write within a second
+    bob.counter("hits").add(), await bob.sync();
+    assert.equal(bob.expiring_map("codes").get("bob"), "1");
+  }
+});
+
 test("a function for tokens that never answers is called again", async (t) => {
   const hub = await server(), { setTimeout } = globalThis;
   t.mock.method(globalThis, "setTimeout", (run, time, ...rest) => setTimeout(run, time === 30_000 ? 1 : time, ...rest));
