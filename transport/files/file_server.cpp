@@ -35,7 +35,7 @@ void file_server::send_bytes(replica_id from, const gossip::next_fragment& asked
                              gossip::fragment& answer) {
   const file_id id = *file_id::decode(asked.of.id);
   const auto file = open_file::existing(folder_.path(id));
-  if (!file) return;
+  if (!file) return node_.absent(id);
   if (device && !asked.insists) {
     std::erase_if(readers_, [now](const auto& each) { return each.second.until <= now; });
     reader& current = readers_.try_emplace(id.key.object, reader{from, now}).first->second;
@@ -75,6 +75,7 @@ gossip::file_state file_server::state_of(const file_id& id) const {
   if (folder_.is_intact(id)) return file_state::intact;
   if (folder_.size(id)) return file_state::checking;
   if (!node_.keeps(id.key.object)) return file_state::not_kept;
+  node_.absent(id);
   // A member that is leaving waits as long as the bytes move, also if another one sends them.
   return node_.fetches() ? file_state::fetching : file_state::missing;
 }

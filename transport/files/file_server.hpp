@@ -29,6 +29,8 @@ class file_server {
     std::function<bool()> fetches;
     /// The bytes of a file were damaged, and are gone.
     std::function<void(const file_id&)> lost;
+    /// A peer has asked about bytes that the folder lacks. Somebody may have removed them.
+    std::function<void(const file_id&)> absent;
     std::function<void(const std::string& problem)> report;
   };
 

@@ -58,6 +58,7 @@ file_service::file_service(guarded_engine& guarded, const wire::limits& limits, 
           {.keeps = [this](const name_hash& of) { return keeps(of); },
            .fetches = [this] { return steady_now() < fetched_at_.load() + fetching_time; },
            .lost = [this](const file_id& id) { check(id.key); },
+           .absent = [this](const file_id& id) { on_absent(id); },
            .report =
                [this](const std::string& problem) { out_.log().write("files", problem, steady_now()); }}) {}
 
@@ -215,6 +216,14 @@ void file_service::on_arrived(const file_id& id) {
   if (objects_.at(id.key.object).replaced) sweep_soon(id.key.object);
   ++changes_;
   changed_.notify_all();
+}
+
+void file_service::on_absent(const file_id& id) {
+  const std::lock_guard lock(mutex_);
+  entry* const known = find(id);
+  if (known == nullptr || !std::exchange(known->here, false)) return;  // the fetcher is at work already
+  unchecked_.insert(id.key);
+  worker_->post();
 }
 
 void file_service::note_put(const file_id& id) {

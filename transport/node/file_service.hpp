@@ -122,6 +122,7 @@ class file_service : public std::enable_shared_from_this<file_service> {
   void on_message(replica_id from, gossip::engine::file_message body);
   void on_names(const name_hash& of, const news<file_names>& told);
   void on_arrived(const file_id& id);
+  void on_absent(const file_id& id);
   void serve();
   void work();
   void sweep(const name_hash& of, instant now);

@@ -383,6 +383,18 @@ TEST_CASE_METHOD(machines, "a confirmed copy that is damaged later is noticed") 
   }
 }
 
+TEST_CASE_METHOD(machines, "a node fetches a removed copy again when a peer asks about it") {
+  node here(options("here")), there(options("there", {here.endpoint()}));
+  files mine = here.open_files("photos"), theirs = there.open_files("photos");
+  put(mine, "cat", "a cat");
+  REQUIRE(get(theirs, "cat"));
+  put(theirs, "dog", "erased"), theirs.erase("dog");
+  REQUIRE(eventually([&] { return stored("there").size() == 1; }));  // the next sweep is far away
+  fs::remove_all(home.path("there") + "/files");
+  CHECK(here.sync(2, deadline).enough);
+  CHECK(stored("there").size() == 1);
+}
+
 TEST_CASE_METHOD(machines, "a node deletes the bytes of an erased set that it does not open again") {
   {
     node here(options("here"));
