@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <future>
 #include <set>
 #include <stdexcept>
 #include <utility>
@@ -121,8 +122,15 @@ class folder_copy {
       if (role_.core->mail().closed()) throw;
       flaws.emplace_back(error.what());
     }
-    role_.shared()->connect_copy(core);
-    if (!node_.catch_up(transport::shared_folder::patience, std::chrono::hours(24)))
+    transport::keeper_note dialled;
+    role_.shared()->connect_copy(core, dialled);
+    const auto result = std::make_shared<std::promise<bool>>();
+    node_.catch_up(transport::shared_folder::patience, std::chrono::hours(24),
+                   [result](bool done) { result->set_value(done); });
+    std::future<bool> has_all = result->get_future();
+    while (has_all.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready)
+      role_.shared()->connect_copy(core, dialled);  // another process may have become the keeper
+    if (!has_all.get())
       throw gossip::storage_error(
           "cannot export: the process that keeps the folder has not sent its data. Try again");
     return flaws;

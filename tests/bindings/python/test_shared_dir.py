@@ -113,6 +113,17 @@ def test_a_stopped_keeper_is_named(tmp_path, start):
     assert ask(start()) == {keeper.pid: 1, 0: 1}
 
 
+def test_an_export_finds_a_keeper_that_names_itself_later(tmp_path, start):
+    ask(keeper := start(), "add sync")
+    with hearsay.Node(shared_dir=tmp_path / "data") as node:
+        for turn in range(3):
+            os.truncate(tmp_path / "data/keeper", 0)  # as between two keepers, until this one writes it again
+            node.export_to(tmp_path / f"backup {turn}")
+            with hearsay.Node(data_dir=tmp_path / f"other {turn}") as other:
+                other.import_from(tmp_path / f"backup {turn}")
+                assert other.counters("counts").copy() == {str(keeper.pid): 1}
+
+
 @pytest.mark.parametrize("method", ["fork", "spawn", "forkserver"])
 def test_children_find_a_computed_folder_and_outlive_the_node_of_their_parent(tmp_path, method):
     assert output_of(*script(tmp_path, f"""

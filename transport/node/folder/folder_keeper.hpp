@@ -29,6 +29,11 @@ struct keeper_note {
   std::string socket;       ///< the address of its Unix socket in that process, or empty
   std::string silent_seed;  ///< the text of such a problem, or empty
 
+  /// Whether a node that has dialled the keeper of another note reaches this one.
+  bool has_way_of(const keeper_note& other) const {
+    return endpoint == other.endpoint && process == other.process && socket == other.socket;
+  }
+
   /// Nothing while a keeper starts. The note of a killed one stays until the next one starts.
   static std::optional<keeper_note> read(const std::filesystem::path& folder);
 };

@@ -7,7 +7,6 @@
 #include <exception>
 #include <limits>
 #include <stdexcept>
-#include <tuple>
 #include <utility>
 
 #include <hearsay/gossip/detail/object/listeners.hpp>
@@ -110,8 +109,7 @@ bool shared_folder::follow() {
   keeper_.write_note();
   const auto note = keeper_note::read(options_.path());
   if (!note) followed_.since = steady_now();
-  const auto way = [](const keeper_note& to) { return std::tie(to.endpoint, to.process, to.socket); };
-  if (note && way(*note) != way(followed_.note)) {
+  if (note && !note->has_way_of(followed_.note)) {
     followed_ = {*note, detail::close_in_children("ipc://" + note->socket)};
     roster_.beat();
     dial(*mirror_, *note);
@@ -141,8 +139,9 @@ void shared_folder::dial(runner& from, const keeper_note& keeper) const {
   from.run([&](gossip::engine& engine) { engine.set_seed(path(), {keeper.endpoint}, steady_now()); });
 }
 
-void shared_folder::connect_copy(runner& copy) const {
-  if (const auto note = keeper_note::read(path())) dial(copy, *note);
+void shared_folder::connect_copy(runner& copy, keeper_note& dialled) const {
+  if (const auto note = keeper_note::read(path()); note && !note->has_way_of(dialled))
+    dial(copy, dialled = *note);
 }
 
 bool shared_folder::is_gone() const {

@@ -58,8 +58,8 @@ class shared_folder {
   /// The options of a temporary node that copies all data to a disk. The caller removes its `data_dir`.
   /// That lies beside the `backup` if the folder lacks room.
   node_options options_for_copy(const std::string& backup) const;
-  /// Lets that node dial the keeper.
-  void connect_copy(runner& copy) const;
+  /// Lets that node dial the keeper, unless it has `dialled` this one last.
+  void connect_copy(runner& copy, keeper_note& dialled) const;
   /// Saves the last updates, and stops the program's node and the keeper. Returns whether they are saved.
   bool stop() noexcept;
 
