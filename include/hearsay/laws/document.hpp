@@ -34,12 +34,29 @@ struct mutate<document> {
       path = x.kind(path) == json_kind::list ? path / at : path / x.keys(path)[at];
     }
     document delta = change(x, me, c, path, plain);
-    if (x.get().dump() != plain.dump())
+    if (x.get().dump() != plain.dump() && !shows_early_edit(x, delta))
       throw std::logic_error("the document is " + x.get().dump() + ", but plain JSON is " + plain.dump());
     return delta;
   }
 
  private:
+  // Ann creates a list and edits an element, and Bob gets only the edit. When he creates the same list, the
+  // two count as one, so his new element has Ann's edit.
+  static bool shows_early_edit(const document& x, const document& delta,
+                               hearsay::detail::slot_number from = 0) {
+    using hearsay::detail::no_slot;
+    const auto &all = hearsay::detail::causal_access::store(x),
+               &made = hearsay::detail::causal_access::store(delta);
+    for (auto each = made.empty() ? no_slot : made[from].first; each != no_slot; each = made[each].next) {
+      const auto same = all.find(made, each);
+      if (same == no_slot) continue;
+      const bool has_more = !made[each].birth.empty() && (all.dots_of(same, {}) != made.dots_of(each, {}) ||
+                                                          all.last_move(same) != nullptr);
+      if (has_more || shows_early_edit(x, delta, each)) return true;
+    }
+    return false;
+  }
+
   // A value for the document, and the same as plain JSON.
   static std::pair<json, json> value(source& c) {
     const auto number = static_cast<std::int64_t>(c.below(c.elements()));

@@ -23,6 +23,19 @@ TEST_CASE("the laws hold for a map of documents") {
   laws::sections(found);
 }
 
+TEST_CASE("an edit that has overtaken its list shows when the receiver creates the same list") {
+  replica ann(replica_id{1}), bob(replica_id{2});
+  document hers, his;
+  const auto list = nlohmann::json::array({as_text()});
+  const document creation = hers.set(ann, "/a", list);
+  his.merge(hers.splice(ann, "/a/0", 0, 0, "y"));
+  CHECK(his.get().dump() == "{}");
+  hers.merge(his.set(bob, "/a", list));
+  CHECK(his.get().dump() == R"({"a":["y"]})");
+  his.merge(creation);
+  for (const document& each : {hers, his}) CHECK(each.get().dump() == R"({"a":["y"]})");
+}
+
 TEST_CASE("a plain copy follows the patches of deltas, states and parts in any order") {
   for (const std::uint64_t seed : testing::scaled_seeds(100)) {
     CAPTURE(seed);
