@@ -58,7 +58,8 @@ sim::duration run(std::uint64_t seed, bool members, double part) {
   CHECK(all.run_until(start + 30s, everywhere));
   const auto took = all.now() - start;
   all.crash(correct_nodes);
-  CHECK(all.run_until(all.now() + 30s, [&] { return all.equal(); }));
+  // A node that was comparing with it repeats its question for up to 39 s.
+  CHECK(all.run_until(all.now() + 45s, [&] { return all.equal(); }));
   CHECK(everywhere());
   return took;
 }
