@@ -15,7 +15,17 @@ if (old_build) execFileSync("tar", ["-xzf", `${old_build}/examples/pages/hearsay
 /** Follows a link. The result presses Back, and says whether the page was in the back/forward cache. */
 async function leave(page, home, servers) {
   await page.goto(`${home.address}/blank?away`);
-  return async () => (await page.goBack(), await page.evaluate("'space' in globalThis") || (await open_in(page, servers), false));
+  return async () => (await go_back(page), await page.evaluate("'space' in globalThis") || (await open_in(page, servers), false));
+}
+/** In Firefox, Puppeteer loses track of a page that returns from the back/forward cache, so such a page navigates itself. */
+function go_back(page) {
+  if (!is_firefox) return page.goBack();
+  const navigate = async (script) => {
+    const mark = await page.evaluate(`setTimeout(() => ${script}), globalThis.left_at = Date.now()`);
+    await until(() => page.evaluate(`globalThis.left_at !== ${mark} && document.readyState`).catch(String), "complete");  // fails between two documents
+  };
+  page.goto = (address) => navigate(`location.assign(${JSON.stringify(address)})`);
+  return navigate("history.back()");
 }
 /** Only Chromium lets a test do that. The result resumes the page. */
 async function freeze(page) {
