@@ -70,6 +70,7 @@ TEST_CASE_METHOD(clocks, "a client does not take the time of a wrong server") {
 
 TEST_CASE_METHOD(clocks, "a client that has followed a wrong server and backend follows their correction") {
   server.clock_error = GENERATE(-day, day);
+  ann.clock_error = GENERATE(0, -5'000);
   ann.fixed_token =
       fmt::format("ann list {} {} {} 0", static_cast<int>(right::write),
                   all.wall() + static_cast<std::uint64_t>(server.clock_error), all.wall() + 2 * day);
@@ -81,11 +82,17 @@ TEST_CASE_METHOD(clocks, "a client that has followed a wrong server and backend 
 }
 
 TEST_CASE_METHOD(clocks, "a jump of the server's clock neither moves nor disconnects a client") {
-  ann.clock_error = GENERATE(0, 10 * minute);
+  ann.clock_error = GENERATE(0, -minute, 10 * minute);
   restart();
-  server.clock_error = GENERATE(-day, 5 * day);
+  server.clock_error = GENERATE(-day, -minute, 5 * day);  // a late pulse looks like the second one
   all.run(5min);
   CHECK((is_right() && ann.link->is_admitted()));
+}
+
+TEST_CASE_METHOD(clocks, "a pulse confirms no jump of a clock that a client shares with its server") {
+  connect();
+  ann.clock_error = server.clock_error = day;
+  CHECK_FALSE(all.run(50s, [&] { return !is_right(); }));
 }
 
 TEST_CASE_METHOD(clocks, "a slow answer does not move the clock of a client") {

@@ -20,10 +20,6 @@ std::int64_t offset_of(const clock& own, gossip::instant now) {
 }
 
 // `lag` is by how much the client is behind the server.
-bool device_sides_with_server(const clock& own, std::int64_t lag) {
-  return std::abs(own.correction() + lag - own.ignored_jump()) <= tolerance;
-}
-
 bool backend_sides_with_server(const joined& body, std::int64_t lag) {
   if (-lag > signed_time(body.valid_ms)) return true;  // by the client's clock, the token has expired
   if (body.issued == 0) return false;
@@ -44,8 +40,9 @@ std::int64_t client_time::on_joined(clock& own, const joined& body, instant now)
   // The server has read its clock at some time between the question and now. So neither a slow link nor a
   // device that has slept meanwhile looks like a wrong clock.
   std::int64_t lag = server - std::clamp(server, std::min(asked_at, wall), wall);
+  const bool device_agrees = std::abs(own.correction() + lag - own.ignored_jump()) <= tolerance;
   if (asked_at == none || body.time == 0 || body.time >= latest || std::abs(lag) <= tolerance ||
-      !(device_sides_with_server(own, lag) || backend_sides_with_server(body, lag)))
+      !(device_agrees || backend_sides_with_server(body, lag)))
     lag = 0;
   if (lag != 0) own.correct(lag);
   offset_ = offset_of(own, now);
@@ -54,8 +51,8 @@ std::int64_t client_time::on_joined(clock& own, const joined& body, instant now)
 
 std::int64_t client_time::on_pulse(clock& own, const pulse& body, instant now) {
   const std::int64_t lag = signed_time(body.time) - signed_time(own.wall());
-  // A smaller difference may be the time for which the pulse was on its way.
-  if (body.time == 0 || std::abs(lag) <= fresh_ms || !device_sides_with_server(own, lag)) return 0;
+  // A jump of the device that is still ignored does not count: the server may share that clock.
+  if (body.time == 0 || !shows_corrected_server(lag, lag + own.correction())) return 0;
   own.correct(lag);
   offset_ = offset_of(own, now);
   return lag;

@@ -2,12 +2,20 @@
 #pragma once
 
 #include <cstdint>
+#include <cstdlib>
 
 #include <hearsay/crdt/clock.hpp>
 
 #include "transport/spaces/message.hpp"
 
 namespace hearsay::spaces {
+
+/// Whether a client should take the time in a pulse, which is so many milliseconds ahead of the client's
+/// time, and of the clock of its device. A smaller difference from the client may be the time for which the
+/// pulse was on its way.
+inline bool shows_corrected_server(std::int64_t over_client, std::int64_t over_device) {
+  return std::abs(over_client) > 120'000 && std::abs(over_device) <= 60'000;
+}
 
 /// Sets the clock of a client to that of its server.
 ///

@@ -7,6 +7,7 @@
 
 #include "imports.hpp"
 #include "record_log.hpp"
+#include "transport/spaces/client_time.hpp"
 
 namespace hearsay::js {
 
@@ -28,17 +29,17 @@ class server_clock {
 
   /// Takes the time in a message of the server.
   void set(std::int64_t server) {
+    constexpr auto tolerance =
+        static_cast<std::int64_t>(wall_clock::tolerance);  // for the way of the message
     const std::int64_t lead = wall() - server;
     if (std::abs(lead - noted_.clock_lead) > tolerance) noted_.clock_lead = lead > tolerance ? lead : 0;
     began_ = server - steady();
   }
   /// Takes a later time of the server only if the device agrees with it: somebody has corrected the server.
-  void on_pulse(std::int64_t server) {
-    const auto is_within = [server](std::int64_t of, std::int64_t most) {
-      return of - most <= server && server <= of + most;
-    };
-    // A smaller difference may be the time for which the message was on its way.
-    if (is_within(wall(), tolerance) && !is_within(static_cast<std::int64_t>(now()), 60'000)) set(server);
+  void on_pulse(std::uint64_t time) {
+    const auto server = static_cast<std::int64_t>(std::min(time, std::uint64_t{1} << 48));
+    if (spaces::shows_corrected_server(server - static_cast<std::int64_t>(now()), server - wall()))
+      set(server);
   }
   /// Takes what another copy on this device knows, unless this one knows the time of the server.
   void learn(const server_clock& other) {
@@ -48,9 +49,6 @@ class server_clock {
   void note() { noted_.server_time = at_least(); }
 
  private:
-  static constexpr auto tolerance =
-      static_cast<std::int64_t>(wall_clock::tolerance);  // for the way of a message
-
   static std::int64_t wall() { return static_cast<std::int64_t>(wall_ms()); }
   static std::int64_t steady() { return static_cast<std::int64_t>(steady_ms()); }
   std::int64_t at_least() const { return began_ ? *began_ + steady() : 0; }

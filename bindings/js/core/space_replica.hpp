@@ -89,7 +89,7 @@ class space_replica final : spaces::client::host {
   void on_silence() override { link_.on_silence(); }
   void admit(const std::string&, bool may_write) override { log().noted.may_write = may_write; }
   void on_server_time(std::uint64_t time) override { own_.time.set(static_cast<std::int64_t>(time)); }
-  void on_pulse_time(std::uint64_t time) override { own_.time.on_pulse(static_cast<std::int64_t>(time)); }
+  void on_pulse_time(std::uint64_t time) override { own_.time.on_pulse(time); }
   void pass_on(gossip::outgoing next) override;
 
   spaces::connection_pool::member& link_;
