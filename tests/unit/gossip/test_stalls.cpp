@@ -66,7 +66,7 @@ TEST_CASE("a new node catches up at once if its peer begins to write during the 
 
 TEST_CASE("a node whose copies the log overtakes begins again at once, and shows no half of them") {
   network net(2);
-  net.add({.log_bytes = 3000});
+  net.add(gossip::options{.log_bytes = 3000});
   overwrite(net, 0, 10, 'a');
   join(net, 0);
   for (int chunks = 0; chunks < 12; ++chunks) {
@@ -80,7 +80,7 @@ TEST_CASE("a node whose copies the log overtakes begins again at once, and shows
 
 TEST_CASE("a node backs off if the log overtakes all its copies") {
   network net(2, {.latency_min = 10ms, .latency_max = 10ms});
-  net.add({.log_bytes = 1500});
+  net.add(gossip::options{.log_bytes = 1500});
   overwrite(net, 0, 10, 'a');
   join(net, 0);
   for (; net.now() < 10s; net.run_for(10ms)) overwrite(net, 0, 2, 'b');
