@@ -45,12 +45,17 @@ bool reports(const std::function<void()>& wait) try {
   return true;
 }
 
-// Calls `sync` with a callback.
-std::future<void> begin_sync(node& at, auto... arguments) {
-  const auto done = std::make_shared<std::promise<void>>();
+// Calls `sync` with a callback. The callback itself looks at the error, because ThreadSanitizer cannot see
+// how two threads count the references to an exception.
+std::future<bool> begin_sync(node& at, auto... arguments) {
+  const auto done = std::make_shared<std::promise<bool>>();
   auto result = done->get_future();
   at.sync(arguments..., [done](const std::exception_ptr& error, auto...) {
-    error ? done->set_exception(error) : done->set_value();
+    try {
+      done->set_value(error && reports([&] { std::rethrow_exception(error); }));
+    } catch (...) {
+      done->set_exception(std::current_exception());
+    }
   });
   return result;
 }
@@ -116,14 +121,15 @@ TEST_CASE("each form of sync reports a discarded update once, and an internal on
   CAPTURE(as);
   scene with(as);
   node& writer = *with.writer;
-  const std::vector<std::function<void()>> forms{[&] { writer.sync(); }, [&] { writer.sync(2, deadline); },
-                                                 [&] { begin_sync(writer).get(); },
-                                                 [&] { begin_sync(writer, std::size_t{2}, deadline).get(); }};
+  const std::vector<std::function<bool()>> forms{
+      [&] { return reports([&] { writer.sync(); }); },
+      [&] { return reports([&] { writer.sync(2, deadline); }); }, [&] { return begin_sync(writer).get(); },
+      [&] { return begin_sync(writer, std::size_t{2}, deadline).get(); }};
   for (const auto& form : forms) {
     with.discard();
     CHECK(writer.sync(2, deadline, hearsay::detail::internal_sync).enough);
-    CHECK(reports(form));
-    CHECK(std::ranges::none_of(forms, reports));
+    CHECK(form());
+    CHECK(std::ranges::none_of(forms, [](const auto& each) { return each(); }));
   }
   add(writer, "again");
   CHECK(writer.leave());
@@ -147,12 +153,12 @@ TEST_CASE("all waiting callbacks learn of a discarded update") {
   CAPTURE(as);
   scene with(as);
   with.write_and_erase_apart();
-  std::vector<std::future<void>> waits(6);
+  std::vector<std::future<bool>> waits(6);
   for (auto& each : waits) each = begin_sync(*with.writer, std::size_t{2}, deadline);
   with.writer->sync();  // so that the last one begins in another turn
   waits.push_back(begin_sync(*with.writer, std::size_t{2}, deadline));
   with.connect(true);
-  for (auto& each : waits) CHECK(reports([&] { each.get(); }));
+  for (auto& each : waits) CHECK(each.get());
   CHECK_FALSE(with.next_sync_reports());
 }
 
