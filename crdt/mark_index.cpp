@@ -53,13 +53,15 @@ std::vector<text_edit> mark_index::follow(const text& in, function_ref<std::vect
 
   of_text_ = fingerprint();  // in case of an exception
   std::vector<std::size_t> touched;
+  bool erases = false;
   for (const text_edit& each : steps) {
+    erases |= each.removed != 0;
     shift(each, touched);
     expected_dots += length_in(text_unit::characters, each.inserted);
   }
-  // Typing and erasing move no end that they do not touch. An undo and an orphan can, and they show as dots
-  // that the steps do not explain.
-  const bool is_typing = dots_in(store) == expected_dots && !had_orphans && !store.has_orphans();
+  // Typing moves no end that it does not touch. An undo and an orphan can, and they show as dots that the
+  // steps do not explain. So can an erasure whose undo has overtaken it.
+  const bool is_typing = !erases && dots_in(store) == expected_dots && !had_orphans && !store.has_orphans();
   for (std::size_t i = 0; i < places_.size(); ++i) {
     if (places_[i].from == unknown || (!is_typing && entries_[i].loose)) touched.push_back(i);
   }

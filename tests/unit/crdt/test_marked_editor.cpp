@@ -159,6 +159,24 @@ TEST_CASE("a step with marks cannot be undone for its characters alone") {
   CHECK(common::snapshot(ann.x) == text_snapshot{"fox"});
 }
 
+TEST_CASE("an index of marks follows an erasure that arrives after its undo") {
+  person ann(1, "abcd");
+  ann.mark(0, 4, "link");
+  person bob(2, ann);
+  bob.type(2, 0, "XYZ"), bob.type(5, 2, "");
+  ann.type(1, 3, "");
+  std::optional<common::text> undo;
+  const auto act = [&](common::text&) { ann.revert(); };
+  REQUIRE_FALSE(detail::journal_of<common::text>(ann.x, undo, true, {}).run(act));
+  bob.x.merge(undo.value());
+  detail::mark_index index(text_unit::characters);
+  index.catch_up(bob.x->text, &bob.x->marks);
+  bob.x.update(&text_fields::text,
+               [&](text& body) { index.follow(body, [&] { return body.apply(ann.x->text); }); });
+  CHECK(bob.shown() == "link(abcd)");
+  CHECK(index.spans(0, bob.x->text.size()) == bob.x->marks.spans(bob.x->text));
+}
+
 TEST_CASE("an index of marks follows edits and undos that arrive in any order, and names what has changed") {
   for (const std::uint64_t seed : testing::scaled_seeds(500)) {
     CAPTURE(seed);
