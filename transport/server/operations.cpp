@@ -56,7 +56,14 @@ std::optional<space_reading> read_from_disk(server_thread& server, const std::st
       all.push_back(describe_object(copy->objects(), each));
   }
   // An incomplete object lacks updates that the version vector lists.
-  const std::uint64_t hash = copy->versions().hash() + copy->objects().incomplete().size();
+  std::uint64_t hash = copy->versions().hash() + copy->objects().incomplete().size();
+  // After a long absence, a map keeps erased keys until the partner's turn, although the vectors are equal.
+  // The values of some other kinds depend on the time, so two servers might never agree on them.
+  for (const nlohmann::json& each : all) {
+    if (each.at("kind") != "map") continue;
+    const std::vector<std::uint8_t> value = nlohmann::json::to_cbor(each.at("value"));
+    hash += wire::hash(std::as_bytes(std::span(value)));
+  }
   const auto process = server.call([](const spaces::server& of, auto) { return of.process(); });
   return space_reading{std::move(all), fmt::format("{:016x}{}", hash, signature_of(process))};
 }

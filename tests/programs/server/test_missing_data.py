@@ -1,9 +1,14 @@
 # SPDX-License-Identifier: BSL-1.0
 """What a server answers if it is new, or has lost records."""
 import contextlib
+import glob
 import signal
+import socket
 import sqlite3
+import threading
 import time
+
+import pytest
 
 from servers import command, get, problems
 from support import PATIENCE, free_port, until
@@ -207,3 +212,52 @@ def test_a_server_that_was_stopped_does_not_take_its_silent_partner_for_equal(si
     assert comparing != 0
     until(lambda: second.status()["comparing"], 0)
     assert second.value("list/1", "notes") == {"late": "1"}
+
+
+def far_way_to(site, server):
+    """The address of a link with a delay of 80 ms."""
+    listener = site.cleanup.enter_context(socket.create_server(("127.0.0.1", 0)))
+
+    def carry(source, sink):
+        with contextlib.suppress(OSError), sink:
+            while data := source.recv(1 << 20):
+                time.sleep(0.08)
+                sink.sendall(data)
+
+    def accept():
+        with contextlib.suppress(OSError):
+            while True:
+                ends = listener.accept()[0], socket.create_connection(("127.0.0.1", server.port))
+                for each in ends, ends[::-1]:
+                    threading.Thread(target=carry, args=each, daemon=True).start()
+
+    threading.Thread(target=accept, daemon=True).start()
+    return f"ws://127.0.0.1:{listener.getsockname()[1]}/sync"
+
+
+def test_a_move_brings_no_key_back_that_was_erased_while_the_new_server_was_away(site):
+    library = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None) or pytest.skip("libfaketime is missing")
+    admin, writer = (site.token(*each, seconds=10**6) for each in (("second", "*", "admin"), ("ann",)))
+    old = stopped_with_notes(site).start()
+    new = site.server("--follow", far_way_to(site, old), "--token-file", site.file("admin.jwt", admin), name="second")
+    until(lambda: new.value("list/1", "notes") is not None)
+    new.stop()
+    with site.client(old, catch_up=PATIENCE) as node:
+        del node.map("notes")["first"]
+        node.sync(2, PATIENCE)
+    for days in 1, 2:  # the tombstone ends, and so does the log
+        later = "env", f"LD_PRELOAD={library}", f"FAKETIME=+{days}d", "FAKETIME_DONT_FAKE_MONOTONIC=1"
+        old.stop(), old.start(*later)
+        with site.client(old, token=lambda: writer, catch_up=PATIENCE) as node:
+            for turn in range(300):
+                node.map("notes")["second"] = f"{turn:0300}"
+                node.sync(2, PATIENCE)
+    old.stop(), old.start(*later), new.start(*later)
+
+    def has_moved():
+        seen = new.ask("GET", "/spaces/list/1", admin)[1]
+        if old.ask("POST", "/moved/list/1?checksum=" + seen["checksum"], admin)[0] == 200:
+            assert list(seen["objects"][0]["value"]) == ["second"]
+            return True
+
+    until(has_moved)
