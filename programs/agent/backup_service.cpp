@@ -22,6 +22,12 @@ namespace {
 
 using hearsay::detail::backup_access;
 
+bool is_ahead_of_a_member(const hearsay::node& node) {
+  return std::ranges::any_of(node.status(std::chrono::seconds(0)).members, [](const auto& each) {
+    return each.state == "alive" && each.clock_offset && *each.clock_offset < -std::chrono::seconds(30);
+  });
+}
+
 nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
   hearsay::backup_report report;
   bool is_cut_off = false;
@@ -36,8 +42,12 @@ nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
   client.send({});
   nlohmann::json outcome = report_json(report);
   if (is_cut_off)
-    outcome["warnings"] = {
-        "this node reaches no majority, so the backup may lack writes that other nodes have confirmed"};
+    outcome["warnings"].push_back(
+        "this node reaches no majority, so the backup may lack writes that other nodes have confirmed");
+  if (is_ahead_of_a_member(node))
+    outcome["warnings"].push_back(
+        "the clock of this node is ahead of a member's. If it is the wrong one, the backup lacks entries "
+        "with a TTL: export at another node");
   return outcome;
 }
 
