@@ -115,7 +115,7 @@ export interface Keyed<Value> extends Emits<{
   close(): void;
 }
 
-/** Values by key. Of concurrent writes to a key, the one with the later timestamp wins. */
+/** Values by key. Of concurrent writes to a key, the one with the later timestamp wins. The node stamps a write or a deletion when it arrives, also one that a page has made offline. */
 export interface Values<Value> extends Keyed<Value> {
   /** The value of a key, or undefined. */
   get(key: string): Value | undefined;
