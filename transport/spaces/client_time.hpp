@@ -29,8 +29,8 @@ class client_time {
   void on_join(const clock& own);
   /// Takes the answer. Returns by how many milliseconds it has moved the clock.
   std::int64_t on_joined(clock& own, const joined& body, instant now);
-  /// Takes the time in a pulse, and returns the same. A client that has followed a wrong server goes back to
-  /// the clock of its device once that server agrees with it.
+  /// The same for the answer to a probe. A client that has followed a wrong server goes back to the
+  /// clock of its device once that server agrees with it.
   std::int64_t on_pulse(clock& own, const pulse& body, instant now);
   /// Returns true once if the clock has jumped since that answer, so that the client needs another one.
   bool take_jump(const clock& own, instant now);

@@ -293,8 +293,7 @@ server_stats server::stats() const {
   if (const std::int64_t lead = parts_->partners.clock_lead(); lead != 0)
     all.outages.push_back(
         fmt::format("the clock of a partner is {} s {} this server's. Correct the wrong one, since the "
-                    "server that is ahead "
-                    "drops entries with a TTL too early",
+                    "server that is ahead drops entries with a TTL too early",
                     std::abs(lead) / 1000, lead > 0 ? "ahead of" : "behind"));
   all.comparing += parts_->partners.unknown();  // each may have any number of further spaces
   return all;
