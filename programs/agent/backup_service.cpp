@@ -23,8 +23,9 @@ namespace {
 using hearsay::detail::backup_access;
 
 bool is_ahead_of_a_member(const hearsay::node& node) {
-  return std::ranges::any_of(node.status(std::chrono::seconds(0)).members, [](const auto& each) {
-    return each.state == "alive" && each.clock_offset && *each.clock_offset < -std::chrono::seconds(30);
+  const auto allowed = hearsay::gossip::options().max_clock_lead / 2;  // as in the status
+  return std::ranges::any_of(node.status(std::chrono::seconds(0)).members, [allowed](const auto& each) {
+    return each.state == "alive" && each.clock_offset && *each.clock_offset < -allowed;
   });
 }
 
