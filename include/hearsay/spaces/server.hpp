@@ -132,7 +132,8 @@ class server {
   bool is_partner(connection which) const;
   /// A random number by which this run of the server identifies itself to the servers that it follows.
   std::uint64_t process() const;
-  /// These numbers of the connected followers that share a space, and that this server does not follow.
+  /// These numbers of the connected followers that share a space, that this server does not follow, and
+  /// whose clocks are within a minute of its own.
   std::vector<std::uint64_t> followers_of(const std::string& space) const;
   /// Reports that the store has confirmed writes.
   void stored(instant now);
