@@ -59,6 +59,24 @@ TEST_CASE("one sync fails for a write that an erasure has discarded, also in a l
   CHECK(all.read(2, set).empty());
 }
 
+TEST_CASE("the next process does not report a discard again, although a copy has held the checkpoint up") {
+  writers all(3, {.log_bytes = 0});
+  all.cut({2});
+  all.erase();
+  tokens::overwrite(all[0], 2'000, 1'000, all.now());
+  all.write(2, set, 1);
+  all.run_for(1s);
+  all.set({.bytes_per_second = 128 * 1024});
+  all.heal();
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[2].objects().era("set") != 0; }));
+  CHECK_THAT(all.discarded(2, 1), Contains("'set'"));
+  all.run_for(100ms);
+  all.restart_with_data(2, all.options);
+  all.set({});
+  all.run_for(1min);
+  CHECK(all.discarded(2).empty());
+}
+
 TEST_CASE("leave and each waiting sync fail for a discarded write") {
   writers all;
   all.cut({2});

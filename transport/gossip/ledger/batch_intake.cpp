@@ -137,7 +137,7 @@ void batch_intake::commit(train whole, instant now) {
   if (restores && with_.recorder && origin != with_.identity.id() &&
       (!next || with_.direct.has_repeats() || with_.flushes.touches() != touches)) {
     const std::vector<whole_delta> again = decode_again(whole);
-    with_.direct.save_restore(again.front().object.name, std::span(again).subspan(1), now);
+    with_.direct.save_erasure(again.front().object.name, std::span(again).subspan(1), now);
   }
   with_.direct.repeat_writes(now);  // before the disk gets the erasure
   // The same holds for a repair, which no later process would make. A batch of the own origin has to take its

@@ -91,16 +91,18 @@ bool direct_writes::enter_era(const object_key& key, replica_id by, instant now,
     with_.unbatched.add(key);
     if (with_.recorder) with_.recorder->copied();
   }
+  const std::uint64_t discards = with_.discards.count();
   const bool current = with_.erased.enter_era(key, by, now, told, content);
-  if (current && with_.recorder && !content.empty()) {
-    save_restore(key.name, content, now);
+  // A checkpoint may come too late. The next process would then discard, and report, the same writes again.
+  if (current && with_.recorder && (!content.empty() || with_.discards.count() != discards)) {
+    save_erasure(key.name, content, now);
   } else {
     repeat_writes(now);
   }
   return current;
 }
 
-void direct_writes::save_restore(const std::string& name, std::span<const whole_delta> content, instant now) {
+void direct_writes::save_erasure(const std::string& name, std::span<const whole_delta> content, instant now) {
   const object_key erased{name, 0, with_.objects.era(name)};
   std::vector<object_delta> parts{{erased, {}, erasure_of(with_.objects, name)}};
   const auto add = [&](const whole_delta& delta) {

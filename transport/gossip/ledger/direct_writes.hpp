@@ -25,6 +25,7 @@ namespace hearsay::gossip {
 ///
 /// > Writes that outlive an erasure are sent again before the storage gets the erasure.
 /// > The storage gets the content of a restore no later than a write in its era.
+/// > It gets an erasure before the note that a wait has reported its discards.
 class direct_writes {
  public:
   struct needs {
@@ -35,6 +36,7 @@ class direct_writes {
     unbatched_changes& unbatched;
     flush_queue& flushes;
     own_writes& written;
+    const gossip::discards& discards;
     own_batches& own;
     surviving_writes& survivors;
     erased_names& erased;
@@ -65,8 +67,9 @@ class direct_writes {
   /// have waited for these.
   void repeat_writes(instant now);
   bool has_repeats() const { return with_.survivors.has_repeats(); }
-  /// The same after a restore of another node, which the storage gets together with the first such write.
-  void save_restore(const std::string& name, std::span<const whole_delta> content, instant now);
+  /// The same after an erasure or a restore of another node, which the storage gets together with the first
+  /// such write.
+  void save_erasure(const std::string& name, std::span<const whole_delta> content, instant now);
 
  private:
   const needs with_;

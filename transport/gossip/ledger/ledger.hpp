@@ -85,8 +85,8 @@ struct ledger {
                        opener, late, written}};
 
   // The three sources of such deltas.
-  direct_writes direct{{options, identity, objects, recorder, unbatched, flushes, written, own, survivors,
-                        erased, opener, deltas}};
+  direct_writes direct{{options, identity, objects, recorder, unbatched, flushes, written, discards, own,
+                        survivors, erased, opener, deltas}};
   copy_intake copied{{origins, objects, gaps, recorder, unbatched, written, logged, deltas}};
   batch_intake batches{{options, stats, events, identity, trains, origins, objects, recorder, written,
                         flushes, own, postponed, merger, deltas, direct}};
