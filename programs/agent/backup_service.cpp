@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <stdexcept>
@@ -22,13 +21,6 @@ namespace {
 
 using hearsay::detail::backup_access;
 
-bool is_ahead_of_a_member(const hearsay::node& node) {
-  const auto allowed = hearsay::gossip::options().max_clock_lead / 2;  // as in the status
-  return std::ranges::any_of(node.status(std::chrono::seconds(0)).members, [allowed](const auto& each) {
-    return each.state == "alive" && each.clock_offset && *each.clock_offset < -allowed;
-  });
-}
-
 nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
   hearsay::backup_report report;
   bool is_cut_off = false;
@@ -45,10 +37,6 @@ nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
   if (is_cut_off)
     outcome["warnings"].push_back(
         "this node reaches no majority, so the backup may lack writes that other nodes have confirmed");
-  if (is_ahead_of_a_member(node))
-    outcome["warnings"].push_back(
-        "the clock of this node is ahead of a member's. If it is the wrong one, the backup lacks entries "
-        "with a TTL: export at another node");
   return outcome;
 }
 

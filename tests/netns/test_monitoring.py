@@ -160,8 +160,6 @@ def test_a_wrong_clock():
     until(lambda: (kinds(alpha), kinds(gamma)), (["member_clock"], ["own_clock"]))
     assert "gamma: its clock is 45 s ahead" in alpha.attempt("status").stdout
     expect_alerts(before, metrics(alpha), "WrongClock")
-    assert "entries with a TTL" not in alpha.attempt("export", "right.backup").stderr
-    assert "entries with a TTL" in gamma.attempt("export", "fast.backup").stderr
     assert gamma.stop() == 0
     start(gamma)
     until(lambda: (kinds(alpha), kinds(gamma), len(status(alpha)["members"])), ([], [], 2))

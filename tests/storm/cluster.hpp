@@ -87,6 +87,7 @@ class cluster : public deployment {
   void fill_disk(process& at, bool full);
   void erase_late();
   void erase_with_wrong_clock(const std::function<void()>& meanwhile);
+  void run_with_fast_clock();
   process& start_user(process& at);
 
   const subject ballast_{"", "ballast", make_workload("map")};

@@ -209,6 +209,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   }
   if (draw.one_in(8)) export_at_new_node();
   if (draw.one_in(8)) export_after_absence();
+  if (draw.one_in(8)) run_with_fast_clock();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {
     case 0:

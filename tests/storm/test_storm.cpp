@@ -73,8 +73,9 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
   }
   for (const char* const name : {"cluster", "folders"}) {
     demand(name, {"has a full disk", "erases with a wrong clock"});
-    // Few runs have two folders and this task.
-    if (seeds.size() >= 1000) demand(name, {"refuses a restore", "imports a rollback file"});
+    // Few runs have two folders and these tasks.
+    if (seeds.size() >= 1000)
+      demand(name, {"refuses a restore", "imports a rollback file", "has a fast clock"});
   }
   demand("cluster",
          {"has left", "fails to leave", "has stopped", "logs a loss", "may be switched off", "returns",

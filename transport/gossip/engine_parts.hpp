@@ -84,7 +84,7 @@ struct engine_parts {
 
   // delivery/
   gossip::holders holders{{options, identity, ledger.origins, ledger.versions, ledger.objects, ledger.written,
-                           ledger.own, ledger.direct, ledger.durability, peers, out}};
+                           ledger.own, ledger.direct, ledger.durability, ledger.ttls, peers, out}};
   ticket_exchange tickets{
       {options, random, identity, ledger.versions, ledger.tickets, ledger.own, peers, out}};
   gossip::succession succession{{options, stats, identity, peers, ledger.objects, ledger.flushes,
@@ -119,7 +119,7 @@ struct engine_parts {
 
   // status/
   gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own,
-                         ledger.gaps, ledger.durability, peers, out, catching_up, rounds, group}};
+                         ledger.gaps, ledger.durability, peers, out, catching_up, rounds, holders, group}};
   usage_meter usage{ledger.objects};
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
   limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/housekeeping.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -58,7 +59,15 @@ void housekeeping::sweep(instant now) {
     };
     with_.retention.end_gaps(is_gone, with_.options.members->forget_after / 4 * 3, now);
   }
-  with_.retention.sweep_all(with_.peers.agreed_time(with_.identity.wall(), now), now);
+  const std::uint64_t wall = with_.identity.wall();
+  with_.retention.sweep_all(keeps_lone_folder() ? wall : with_.peers.agreed_time(wall, now), now);
+}
+
+// Nobody else can ever confirm the time of such a keeper, or get the entries that it has ended.
+bool housekeeping::keeps_lone_folder() const {
+  const auto is_process = [](const auto& each) { return each.second.takes_pushes && !each.second.attached; };
+  return with_.peers.known() != 0 && std::ranges::all_of(with_.peers.all(), is_process) &&
+         with_.contacts.all_lost().empty();
 }
 
 void housekeeping::stored(instant now) {

@@ -63,6 +63,7 @@ class housekeeping {
 
  private:
   bool expects_peers() const;
+  bool keeps_lone_folder() const;
   duration look_pause() const;
   void sweep(instant now);
 

@@ -69,12 +69,14 @@ struct confirmation {
   bool leaving = false;              ///< true if the holder is about to give up its data
   std::vector<bytes> erasures{};     ///< what the holder knows of each of `erased`; empty before version 0.5
   std::uint64_t standing = 0;        ///< bits of the holder's `hello::abilities`; 0 before version 0.5
+  /// The holder has removed entries with deadlines up to this time, which most clocks have not reached. Or 0.
+  std::uint64_t expired_until = 0;
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(number, asker, holder, kept, erased, voters, leaving);
-    appended(archive, erasures, standing);
+    appended(archive, erasures, standing, expired_until);
   }
 };
 

@@ -31,7 +31,7 @@ TEST_CASE("a server takes from a reader only requests, and nothing that it takes
 
   send(kind::digest,
        wire::encode(gossip::digest{.hash = server.versions().hash(), .states = 1, .time = wall}));
-  CHECK((server.peers().agreed_time(wall, 0s) != 0) == writes);
+  CHECK(server.peers().agreed_time(wall, 0s) == 0);  // a client may have its time from this server
   CHECK(has_sent(kind::fetch) == writes);
 
   send(kind::vector, wire::encode(gossip::full_vector{3, {{client, 1}}}));

@@ -87,11 +87,14 @@ void check(const fetch& body) {
 class answers::finding {
  public:
   /// The parts get `room` bytes, or `most` if they cannot be divided among several answers.
-  /// `wall` is the asker's clock. It can receive no part that is larger than `largest`.
-  finding(question asked, std::uint64_t wall, std::size_t room, std::size_t most, std::size_t largest)
+  /// `wall` is the asker's clock. It can receive no part that is larger than `largest`. Entries that have
+  /// ended after the time `trusted` stay hidden even from an asker with the same wrong clock.
+  finding(question asked, std::uint64_t wall, std::uint64_t trusted, std::size_t room, std::size_t most,
+          std::size_t largest)
       : asked_(std::move(asked)),
         made_{.object = asked_.object},
         wall_(wall),
+        ended_(std::min(wall, trusted)),
         room_(room),
         most_(most),
         largest_(largest),
@@ -171,7 +174,7 @@ class answers::finding {
   }
 
   // Entries that have ended here, but not for the asker, are in no part. It must get them from another node.
-  void note_ended(std::uint64_t until) { ended_early_ |= until > wall_ + clock_tolerance; }
+  void note_ended(std::uint64_t until) { ended_early_ |= until > ended_ + clock_tolerance; }
 
   bool interrupted() {
     if (!made_.next.end) return true;  // the asker continues from there
@@ -201,7 +204,7 @@ class answers::finding {
       if (!hash_.value()) return false;
       if (hash_.value() == asked_.sum) return true;
     }
-    const auto all = state.part(at_, small_object, {}, wall_);
+    const auto all = state.part(at_, small_object, {}, ended_);
     if (!at_.end) return without_parts(piece::extent::more);
     made_.has = piece::extent::whole;
     add(std::move(type.encode(*all).front()));
@@ -213,7 +216,7 @@ class answers::finding {
     if (first && state.empty()) return true;
     if (first) made_.next = asked_.open ? asked_.at : cursor();
     const bool from_start = made_.next == cursor();
-    if (const auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen, wall_)) {
+    if (const auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen, ended_)) {
       if (from_start && made_.next.end) made_.has = piece::extent::whole;
       add(std::move(type.encode(*part).front()));
     }
@@ -228,7 +231,7 @@ class answers::finding {
   }
 
   bool add_difference(const object& type, const object_state& state, const cutoffs& expired) {
-    if (const auto found = state.difference(at_, asked_.pieces, tallies_, expired, wall_))
+    if (const auto found = state.difference(at_, asked_.pieces, tallies_, expired, ended_))
       std::ranges::move(type.encode(*found, difference_bytes), std::back_inserter(made_.parts));
     if (payload(made_) > most_) return without_parts(piece::extent::more);  // the asker then asks for less
     for (std::size_t i = 0; at_.end && i < tallies_.size(); ++i) {
@@ -241,6 +244,7 @@ class answers::finding {
   question asked_;
   piece made_;
   std::uint64_t wall_;
+  std::uint64_t ended_;  // the asker may learn of the entries that have ended until this time
   bool ended_early_ = false;
   std::size_t room_, most_, largest_;
   std::vector<strips::tally> tallies_;
@@ -252,11 +256,12 @@ class answers::finding {
 /// An answer that is not complete yet.
 class answers::draft {
  public:
-  draft(const needs& with, replica_id asker, fetch asked)
+  draft(const needs& with, replica_id asker, fetch asked, instant now)
       : made{.number = asked.number, .answers = asked.demand.time},
         with_(with),
         asker_(asker),
         asked_(std::move(asked)),
+        trusted_(with.peers.trusted_time(with.identity.wall(), now)),
         room_(std::min(with_.options.chunk_bytes, asked_.demand.bytes())) {
     if (!asked_.claims) return;
     made.claims = claims_of(with_);
@@ -274,7 +279,7 @@ class answers::draft {
         done_ = next->object;
         return false;
       }
-      current_.emplace(std::move(*next), asked_.time, room_, with_.options.wire.frame_bytes / 4,
+      current_.emplace(std::move(*next), asked_.time, trusted_, room_, with_.options.wire.frame_bytes / 4,
                        largest_part());
     }
     try {
@@ -340,6 +345,7 @@ class answers::draft {
   const needs& with_;
   replica_id asker_;
   fetch asked_;
+  std::uint64_t trusted_;     // see `peer_table::trusted_time`
   std::size_t room_;          // bytes that the answer may still have
   std::size_t answered_ = 0;  // questions
   object_key done_;           // the last object that the answer covers
@@ -363,7 +369,7 @@ void answers::on_fetch(peer& from, fetch body, instant now) {
   // Parts from before do not fit the claims from now on, so running comparisons have to begin again.
   if (std::exchange(stalled_, with_.own.is_stalled()) != with_.own.is_stalled()) with_.unbatched.add();
   if (stalled_) from.next_offer = now + stalled_pause;
-  work_on(drafts_.emplace(drafts_.end(), with_, from.id, std::move(body)), now);
+  work_on(drafts_.emplace(drafts_.end(), with_, from.id, std::move(body), now), now);
 }
 
 void answers::tick(instant now) {

@@ -45,8 +45,15 @@ bool holders::is_folded(const version_vector::entry& batches) const {
 }
 
 bool holders::holds(replica_id who, const mark& updates) const {
-  return of(who).leaving.has_value() && of(who).checked >= updates.writes &&
+  return of(who).leaving.has_value() && of(who).checked >= updates.writes && !lacks_own_entries(who) &&
          std::ranges::all_of(updates.batches, [&](const auto& each) { return keeps(who, each); });
+}
+
+// One wrong clock must not stop the confirmation of writes to other objects.
+bool holders::lacks_own_entries(replica_id who) const {
+  return has_expired_early(who) && std::ranges::any_of(with_.written.objects, [&](const auto& each) {
+           return with_.ttls.first_of(each.first).passed(of(who).expired_until);
+         });
 }
 
 inquiry holders::compose(replica_id who, const peer& via, std::span<const mark* const> marks) {
@@ -103,11 +110,15 @@ bytes holders::describe(const object_key& erased) const {
   return wire::encode(told);
 }
 
-confirmation holders::answer(const inquiry& asked) {
+confirmation holders::answer(const inquiry& asked, instant now) {
   note_shown(asked.batches, false);
   confirmation body{.number = asked.number, .asker = asked.asker, .holder = asked.holder};
   for (const version_vector::entry& each : asked.batches)
     body.kept.push_back(with_.durability.saved(each.origin));
+  // If most clocks agree with this one, an asker that is behind has the wrong one.
+  if (const std::uint64_t until = with_.ttls.expired_until();
+      until != 0 && with_.peers.is_ahead(until, with_.peers.agreed_time(with_.identity.wall(), now)))
+    body.expired_until = until;
   std::size_t room = with_.options.wire.frame_bytes / 4;
   for (const object_key& each : asked.written) {
     const std::uint64_t era = with_.objects.era(each.name);
@@ -162,6 +173,8 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   known.leaving = body.leaving;
   known.voters = body.voters;
   known.said = standing::in(body.standing);
+  known.expired_until = body.expired_until;
+  all &= !has_expired_early(body.holder);
   known.silent_since = instant::max();
   bool followed = true;
   for (std::size_t i = 0; i < body.erased.size(); ++i)

@@ -20,6 +20,7 @@
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
+#include "transport/gossip/ledger/ttl_timer.hpp"
 #include "transport/gossip/peers/outbox.hpp"
 #include "transport/gossip/peers/standing.hpp"
 
@@ -38,6 +39,9 @@ struct mark {
 /// Without the second condition, a peer would confirm deltas that it has dropped as erased. Nodes before
 /// version 0.4 answer no inquiry. Their acks and version vectors count once this node has caught up, because
 /// it knows the eras then.
+///
+/// A node whose clock is ahead keeps a batch, but not the entries in it that have a TTL. So it does not hold
+/// a mark either if it has removed entries of these objects that are still alive here.
 class holders {
  public:
   struct needs {
@@ -50,18 +54,20 @@ class holders {
     const own_batches& own;
     direct_writes& direct;
     gossip::durability& durability;
+    const ttl_timer& ttls;
     peer_table& peers;
     outbox& out;
   };
 
   /// What this node knows of another one.
   struct holder {
-    version_vector kept{};          ///< the batches that it keeps
-    std::uint64_t acked = 0;        ///< the batches of this node's id that it has acknowledged in any way
-    std::uint64_t checked = 0;      ///< it knew no later era for the writes up to this `own_writes::number`
-    std::optional<bool> leaving{};  ///< see `confirmation`; nothing without an answer since `forget_plans`
-    std::uint32_t voters = 0;       ///< see `confirmation`
-    standing said{};                ///< likewise
+    version_vector kept{};            ///< the batches that it keeps
+    std::uint64_t acked = 0;          ///< the batches of this node's id that it has acknowledged in any way
+    std::uint64_t checked = 0;        ///< it knew no later era for the writes up to this `own_writes::number`
+    std::optional<bool> leaving{};    ///< see `confirmation`; nothing without an answer since `forget_plans`
+    std::uint32_t voters = 0;         ///< see `confirmation`
+    standing said{};                  ///< likewise
+    std::uint64_t expired_until = 0;  ///< likewise
     instant silent_since = instant::max();  ///< when the first question without an answer was sent
     instant next_question{0};               ///< the earliest time for it
   };
@@ -72,6 +78,15 @@ class holders {
   const holder& of(replica_id who) const;
   /// Whether a node holds a mark.
   bool holds(replica_id who, const mark& updates) const;
+  /// True if a node has removed entries of any object whose deadlines are far ahead of this node's clock.
+  bool has_expired_early(replica_id who) const {
+    return with_.peers.is_ahead(of(who).expired_until, with_.identity.wall());
+  }
+  /// True if this node has done so, by the clocks of most machines.
+  bool has_expired_early(instant now) const {
+    return with_.peers.is_ahead(with_.ttls.expired_until(),
+                                with_.peers.trusted_time(with_.identity.wall(), now));
+  }
   /// Whether a node keeps these batches. If this node has folded their origin, its folds count, too.
   bool keeps(replica_id who, const version_vector::entry& batches) const;
   /// True if the folds of this node stand for these batches of a mark.
@@ -82,7 +97,7 @@ class holders {
   /// Sends the next inquiry to `who` through the peer `via`, or repeats the last one.
   void ask(replica_id who, const peer& via, std::span<const mark* const> marks, instant now);
   /// Answers an inquiry. The caller adds what concerns the members.
-  confirmation answer(const inquiry& asked);
+  confirmation answer(const inquiry& asked, instant now);
   /// Takes an answer, and enters its eras. Returns true if the holder has more than before. Throws
   /// `decode_error`.
   bool on_confirmation(const confirmation& body, instant now);
@@ -116,6 +131,7 @@ class holders {
     bool has_shown_vector = false;
   };
 
+  bool lacks_own_entries(replica_id who) const;
   inquiry compose(replica_id who, const peer& via, std::span<const mark* const> marks);
   bytes describe(const object_key& erased) const;
   bool follow_era(const object_key& key, const bytes& told, replica_id from, instant now);

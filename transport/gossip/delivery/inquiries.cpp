@@ -53,7 +53,7 @@ void inquiries::answer_waiting() {
 }
 
 void inquiries::answer(replica_id sender, const inquiry& asked) {
-  confirmation body = with_.holders.answer(asked);
+  confirmation body = with_.holders.answer(asked, asked_at_);
   describe_(body);
   if (role_rules(with_.options).confirms_what_it_shows)
     std::ranges::transform(asked.batches, body.kept.begin(),

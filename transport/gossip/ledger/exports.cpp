@@ -24,6 +24,10 @@ bool export_wait::ready(instant now) {
     if (moves && (lacking == all.end() || !with_.origins.ahead().empty()))
       repair_until_ = std::min(now + repair_time, begun_ + longest_fetch);
     if ((joining || lacking != all.end()) && now < repair_until_) return false;
+    if (with_.has_expired_early(now))
+      flaw_ =
+          "the clock of this machine is ahead of the others, so it has removed entries with a TTL too early. "
+          "Correct the wrong clock, or export on another machine";
     if (joining) flaw_ = "this node has not got all data of its peers yet. Try again when they answer";
     if (lacking != all.end()) {
       const std::string& name = lacking->first.name;

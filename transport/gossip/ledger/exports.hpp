@@ -27,6 +27,7 @@ class export_wait {
     const gossip::origins& origins;
     const gossip::gaps& gaps;
     const std::optional<gossip::recorder>& recorder;
+    std::function<bool(instant)> has_expired_early;  ///< see `survey`
   };
 
   /// Peers get this time to repair incomplete objects.
@@ -47,8 +48,11 @@ class export_wait {
   using progress = std::function<std::optional<fetch>(instant)>;
 
   /// Begins the wait. The ledger must have a storage, and must outlive this object.
-  export_wait(const needs& with, progress fetching, instant now)
-      : with_(with), fetching_(std::move(fetching)), begun_(now), repair_until_(now + repair_time) {}
+  export_wait(needs with, progress fetching, instant now)
+      : with_(std::move(with)),
+        fetching_(std::move(fetching)),
+        begun_(now),
+        repair_until_(now + repair_time) {}
 
   /// True if the storage has everything that the objects showed at the beginning. Call it again and again.
   bool ready(instant now);

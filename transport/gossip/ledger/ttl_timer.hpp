@@ -33,6 +33,13 @@ class ttl_timer {
   /// When `expire` must be called next. `instant::max()` if nothing has a deadline.
   instant next() const { return next_; }
 
+  /// The first deadline in an object. O(log n).
+  deadline first_of(const object_key& key) const {
+    const auto found = objects_.find(key);
+    return found == objects_.end() ? deadline() : found->second.first;
+  }
+  /// No entry with a later deadline has ended on this node.
+  std::uint64_t expired_until() const { return expired_until_; }
   /// True if entries may have ended at a later time than `wall`, so that the clock has gone back.
   bool after(std::uint64_t wall) const { return expired_until_ > wall + wall_clock::tolerance; }
   /// Notes that no object has entries that have ended after `wall`.

@@ -7,6 +7,7 @@
 #include <hearsay/gossip/detail/peers/peers.hpp>
 
 #include "transport/gossip/peers/download.hpp"
+#include "transport/gossip/roles/rules.hpp"
 #include "transport/membership/draw.hpp"
 
 namespace hearsay::gossip {
@@ -107,6 +108,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.handles_churn.reset();
     remote.takes_updates = remote.takes_pushes = false;
     remote.joining = true;
+    remote.clock_read.reset();
     remote.agreed = remote.in_step = remote.clock = remote.strays = 0;
     remote.demoted_until = remote.next_offer = {};
     sources_[id] = &remote;
@@ -123,7 +125,6 @@ peer& peer_table::attach(replica_id id, const std::string& endpoint, role as, in
   remote.takes_pushes = remote.is_client();
   if (as == role::reader) {
     readers_.insert(sources_.extract(id));
-    remote.last_digest.reset();  // its clock no longer counts
   } else {
     sources_.insert(readers_.extract(id));
   }
@@ -272,12 +273,28 @@ const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) con
 }
 
 std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
+  const role_rules rules(options_);
   std::vector<std::uint64_t> clocks{own};
   for (const auto& [endpoint, each] : all()) {
-    if (each.last_digest && now - *each.last_digest < std::chrono::minutes(10)) clocks.push_back(each.clock);
+    // The processes of a folder have the clock of their keeper, and clients take the time of their server.
+    if (each.takes_pushes || rules.relies_on_server || (rules.has_keeper && each.seed)) continue;
+    if (!each.clock_read || now - *each.clock_read >= std::chrono::minutes(10)) continue;
+    const auto since = static_cast<std::uint64_t>((now - *each.clock_read) / std::chrono::milliseconds(1));
+    clocks.push_back(each.clock == 0 ? 0 : std::min(each.clock + since, own));
   }
   std::ranges::sort(clocks);
   return clocks.size() == 1 ? 0 : clocks[(clocks.size() - 1) / 2];
+}
+
+bool peer_table::is_ahead(std::uint64_t time, std::uint64_t of_clock) const {
+  // A process of a shared folder has no limit of its own, since its keeper judges the stamps.
+  const duration lead = role_rules(options_).has_keeper ? std::chrono::minutes(1) : options_.max_clock_lead;
+  return time > of_clock && time - of_clock > static_cast<std::uint64_t>(lead / std::chrono::milliseconds(1));
+}
+
+std::uint64_t peer_table::trusted_time(std::uint64_t own, instant now) const {
+  const std::uint64_t agreed = agreed_time(own, now);
+  return agreed != 0 && is_ahead(own, agreed) ? agreed : own;
 }
 
 demand peer_table::demand_for(const peer& remote, instant now) { return {remote.room, ticks(now)}; }

@@ -52,7 +52,9 @@ bool clock_watch::most_disagree(std::map<replica_id, instant>& peers, replica_id
   return 2 * peers.size() > with_.peers.known();
 }
 
-void clock_watch::on_time(peer& from, std::uint64_t wall) {
+void clock_watch::on_time(peer& from, std::uint64_t wall, instant now) {
+  if (wall != 0 || from.clock == 0) from.clock_read = now;
+  if (wall == 0) return;
   with_.identity.time().confirm(
       timestamp::from_milliseconds(wall));  // this node's clock may have just been set
   // Two clocks that are fast at different times must not confirm each other.

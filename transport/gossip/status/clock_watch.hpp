@@ -33,8 +33,8 @@ class clock_watch {
   void report_clock_leads(instant now);
   /// Takes such a warning from a peer.
   void on_ahead(const peer& from, const ahead& body, instant now);
-  /// Takes the wall clock of a peer from its digest, in milliseconds.
-  void on_time(peer& from, std::uint64_t wall);
+  /// Takes the wall clock of a peer, in milliseconds. Most digests have 0 in its place.
+  void on_time(peer& from, std::uint64_t wall, instant now);
 
   /// True while this node's clock is assumed to be behind.
   bool is_behind(instant now) const { return behind_until_ > now; }

@@ -6,6 +6,8 @@
 
 #include <hearsay/version.hpp>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -102,6 +104,16 @@ std::optional<std::uint64_t> survey::missing_batches(instant now) const {
   return missing;
 }
 
+bool survey::has_expired_early(instant now) const {
+  // The copy for the export of a shared folder may know no other clock than that of its keeper.
+  const auto is_early_keeper = [this](replica_id who) {
+    const peer* const remote = with_.peers.find(who);
+    return role_rules(with_.options).has_keeper && remote != nullptr && remote->seed &&
+           of(who).has_expired_early;
+  };
+  return with_.holders.has_expired_early(now) || std::ranges::any_of(last_asked_, is_early_keeper);
+}
+
 const char* survey::doubt() const {
   if (awaits_answers()) return "a peer does not answer";
   const auto is_older = [this](replica_id who) {
@@ -117,6 +129,8 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
     answer.abilities = (with_.catching_up.is_ready(now) ? hello::is_ready : 0) |
                        (with_.durability.failure().empty() ? 0 : hello::cannot_save) |
                        (with_.gaps.all().empty() ? 0 : hello::is_incomplete);
+    if (with_.holders.has_expired_early(now))
+      answer.abilities |= hello::is_incomplete | hello::has_expired_early;
     answer.asked_at = body.asked_at;
     answer.time = wall;
     answer.release =
@@ -135,6 +149,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   known.release = body.release;
   known.cannot_save = (body.abilities & hello::cannot_save) != 0;
   known.incomplete = (body.abilities & hello::is_incomplete) != 0;
+  known.has_expired_early = (body.abilities & hello::has_expired_early) != 0;
   // The peer has read its clock between the question and now, so a delay never looks like a wrong clock.
   known.clock_offset = body.time > wall            ? limited_offset(body.time - wall)
                        : body.time < body.asked_at ? -limited_offset(body.asked_at - body.time)

@@ -13,6 +13,7 @@
 #include <hearsay/gossip/status.hpp>
 
 #include "transport/gossip/delivery/group.hpp"
+#include "transport/gossip/delivery/holders.hpp"
 #include "transport/gossip/rounds/catching_up.hpp"
 
 namespace hearsay::gossip {
@@ -38,6 +39,7 @@ class survey {
     outbox& out;
     gossip::catching_up& catching_up;
     gossip::rounds& rounds;
+    const gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
   };
 
@@ -57,6 +59,7 @@ class survey {
     std::optional<duration> clock_offset{};   ///< see `member_status`
     bool cannot_save = false;                 ///< see `hello`; its vector then shows more than it keeps
     bool incomplete = false;                  ///< likewise
+    bool has_expired_early = false;           ///< likewise
   };
 
   explicit survey(const needs& with) : with_(with) {}
@@ -70,6 +73,8 @@ class survey {
   /// Counts the batches in these answers that have yet to arrive. Returns nothing once all are here, and each
   /// peer has answered or `export_patience` is over.
   std::optional<std::uint64_t> missing_batches(instant now) const;
+  /// True if the data of this node lacks entries, because the clock of its machine is ahead of most others.
+  bool has_expired_early(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
   const char* doubt() const;
   /// Takes a hello. Returns the one that answers it.

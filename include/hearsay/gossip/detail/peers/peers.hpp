@@ -47,11 +47,11 @@ struct peer {
   dot own_sent{};               ///< the last batch of this node that it was sent
   replica_id served_first{};    ///< the first origin in the last answer to this peer
   std::uint64_t requested = 0;  ///< the sequence of this node after which it last requested batches
-  std::optional<instant> last_digest{};  ///< when its last digest arrived
-  std::uint64_t clock = 0;   ///< a time in milliseconds that its clock and this node's had both passed
-  std::uint64_t strays = 0;  ///< see `fetch::checked`
-  std::uint64_t pushed = 0;  ///< the hash of the version vector in the last digest of `pushes`
-  std::uint64_t in_step = 0;                   ///< the last of these that it had, or was sent as batches
+  std::optional<instant> clock_read{};  ///< when `clock` was set; a digest of version 0.2 leaves that 0
+  std::uint64_t clock = 0;    ///< a time in milliseconds that its clock and this node's had both passed
+  std::uint64_t strays = 0;   ///< see `fetch::checked`
+  std::uint64_t pushed = 0;   ///< the hash of the version vector in the last digest of `pushes`
+  std::uint64_t in_step = 0;  ///< the last of these that it had, or was sent as batches
   std::optional<std::uint16_t> origins_tag{};  ///< in its last digest that this node could not read
   std::optional<bool> takes_fragments{};       ///< from its last hello; a member may have sent none yet
   std::optional<bool> answers_inquiries{};     ///< likewise
@@ -137,9 +137,13 @@ class peer_table {
   /// The peer that has sent a frame last, of those that answer and that `fits` accepts, or null. O(n).
   const peer* latest(const std::function<bool(const peer&)>& fits = {}) const;
 
-  /// The latest time that most clocks have passed: `own`, and those of the peers that have sent a digest in
-  /// the last ten minutes. 0 if there is no such peer. O(n log n).
+  /// The latest time that most clocks have passed: `own`, and those that peers have shown in the last ten
+  /// minutes. A peer that has the same clock as this node does not count. 0 without such a time. O(n log n).
   std::uint64_t agreed_time(std::uint64_t own, instant now) const;
+  /// True if a time is further ahead of a clock than right clocks may differ.
+  bool is_ahead(std::uint64_t time, std::uint64_t of_clock) const;
+  /// The agreed time if `own` is ahead of it in that way, and otherwise `own`.
+  std::uint64_t trusted_time(std::uint64_t own, instant now) const;
 
   /// Notes that the link from a peer has carried fragments with `window` bytes on their way. The peer would
   /// cut its next answer, too, unless the demand says so.

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A node whose clock is ahead removes entries with a TTL too early, and so is no copy of them.
+#include "tests/confirmations/members.hpp"
+
+namespace confirmation_scenes::fast_clocks {
+
+using sessions = hearsay::or_map<int, hearsay::lww_field<int>>;
+constexpr std::int64_t two_hours = 7'200'000;
+
+/// All have opened the sessions, and node 0 has written one that lasts for an hour.
+struct site : members {
+  explicit site(std::size_t count) : members(count) {
+    for (std::size_t i = 0; i < count; ++i) count_at(i);
+    log_in(0, 1);
+    REQUIRE(sync(0, count));
+  }
+  void log_in(std::size_t i, int user) {
+    const auto change = [user](sessions& all, hearsay::replica& me) {
+      all.update(me, user, [&](auto& one) { one.set(me, user, me.time().after(1h)); });
+    };
+    (*this)[i].update((*this)[i].open<sessions>("sessions", now()), change, now());
+  }
+  std::size_t count_at(std::size_t i) {
+    return (*this)[i].open<sessions>("sessions", now())->read([](const sessions& all) { return all.size(); });
+  }
+  void set_clock(std::size_t i, std::int64_t offset) {
+    clock_of(i).offset = offset;
+    run_for(3min);
+  }
+  /// Adds a process to the shared folder of a node.
+  std::size_t add_process(std::size_t keeper, bool with_disk = false) {
+    gossip::options its = options;
+    its.seeds = {name(keeper)};
+    its.mirror = true;
+    its.max_clock_lead = gossip::for_ever;
+    const std::size_t number = size();
+    add(its);
+    crash(number);
+    set_behind_nat(number, true);
+    clock_of(number) = clock_of(keeper);
+    with_disk ? restart(number, its) : restart_without_disk(number, its);
+    REQUIRE(run_until(now() + 1min, [&] { return (*this)[number].has_joined(); }));
+    count_at(number);
+    return number;
+  }
+  std::string flaw_of_export(std::size_t i) {
+    gossip::export_wait wait = (*this)[i].prepare_export(now());
+    REQUIRE(run_until(now() + 1min, [&] { return wait.ready(now()); }));
+    return wait.flaw();
+  }
+  bool is_safe_to_stop(std::size_t i) {
+    (*this)[i].begin_survey(now());
+    run_for(250ms);
+    return (*this)[i].status(now()).objects_only_here == 0;
+  }
+};
+
+TEST_CASE("sync does not count a node that has ended the entries, until its clock is right") {
+  site all(3);
+  all.set_clock(2, two_hours);
+  all.log_in(0, 2);
+  CHECK(all.sync(0, gossip::copy_count::majority));
+  CHECK_FALSE(all.sync(0, 3));
+  REQUIRE(all.count_at(2) == 0);
+  all.write(1, set, 1);
+  CHECK(all.sync(1, 3));  // this node has written nothing with a TTL
+
+  all.set_clock(2, 0);
+  CHECK(all.sync(0, 3));
+  CHECK(all.count_at(2) == 2);
+}
+
+TEST_CASE("a member hands its data only to one that has not ended entries too early") {
+  const std::size_t count = GENERATE(2U, 3U);
+  site all(count);
+  all.set_clock(0, two_hours);
+  CHECK(all.is_safe_to_stop(1) == (count == 3));
+  CHECK(all.leave(1) == (count == 3));
+}
+
+TEST_CASE("an export says that a fast clock has taken entries from it") {
+  site all(GENERATE(2U, 3U));
+  all.set_clock(1, two_hours);
+  CHECK(all.flaw_of_export(0).empty());
+  CHECK_THAT(all.flaw_of_export(1), Catch::Contains("TTL"));
+  CHECK_THAT(all.flaw_of_export(all.add_process(1, true)), Catch::Contains("clock"));
+}
+
+TEST_CASE("a node with a slow clock can still export and leave, and so can the others") {
+  site all(3);
+  all.set_clock(2, -two_hours);
+  all.run_for(1h);
+  REQUIRE(all.count_at(0) == 0);
+  const std::size_t i = GENERATE(0U, 2U);
+  CHECK(all.flaw_of_export(i).empty());
+  CHECK(all.leave(i));
+}
+
+TEST_CASE("the processes of a shared folder do not confirm the time of their machine") {
+  site all(2);
+  for (int left = 3; left > 0; --left) all.add_process(1);
+  for (std::size_t i = 1; i < all.size(); ++i) all.clock_of(i).offset = two_hours;
+  all.run_for(5min);
+  all.add_process(1);  // it has never had the entry
+  all.run_for(15min);
+  REQUIRE(all.count_at(1) == 0);
+  CHECK(all.count_at(0) == 1);
+}
+
+TEST_CASE("the keeper of a folder without other machines drops its notes about ended entries") {
+  site all(1);
+  all.options.seeds.clear();
+  all.restart_with_data(0, all.options);
+  all.count_at(0);
+  all.add_process(0);
+  all.run_for(65min);
+  CHECK(all[0].open<sessions>("sessions", all.now())->try_turn()->expired_until() == 0);
+}
+
+}  // namespace confirmation_scenes::fast_clocks

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// A machine whose clock is so far ahead that it ends entries with a TTL which the others still have.
+#include "tests/storm/cluster.hpp"
+
+namespace storm {
+
+// The entry is in no subject, since the judge knows no time at which a write may go.
+void cluster::run_with_fast_clock() {
+  constexpr duration ttl = 7min, error = 8min;
+  if (lasting_ == 1 || !named_ || store_objects_ < options_.max_objects) return;
+  const subject sessions{"", "sessions", make_workload("expiring_map")};
+  process& fast = processes.front();
+  process& writer = start_user(job(1));
+  for (process& each : processes) {
+    if (each.node == nullptr && machine_of(fast).contains(each.number)) start_user(each);
+  }
+  settle();
+  const auto log_in = [&](const char* user) {
+    open(writer, sessions)
+        .apply({{"do", "set"}, {"key", user}, {"value", ""}, {"lifetime", ttl / 1ms}}, now());
+  };
+  const auto set_clock = [&](duration by) {
+    for (const std::size_t each : machine_of(fast)) network.clock_of(each).offset += by / 1ms;
+  };
+  open(fast, sessions);
+  log_in("ann");
+  note(fast.name, "has a fast clock");
+  set_clock(error);
+  run(3min + 30s);
+
+  require(open(writer, sessions).value().contains("ann"), "a fast clock ends an entry on another machine");
+  log_in("bob");
+  const std::optional<promise> said = sync(writer, lasting_, 5s);
+  require(!said || !said->of.contains(fast.keeper()), "sync counts a node that has dropped the entry");
+  if (fast.disk != 0) require(!export_from(fast), "an export passes for whole without the entries");
+  set_clock(-error);
+  run(error + 2min);  // until its stamps are in the past
+  settle();
+}
+
+}  // namespace storm
