@@ -189,12 +189,19 @@ picture excerpt_of(const dot_text& text, std::size_t from, std::size_t count) {
   return {.kind = json_kind::text, .value = text.substr(from, count), .runs = runs_in(text, from, count)};
 }
 
-// The characters that an excerpt has now, unless somebody has changed them.
-std::optional<std::pair<std::size_t, std::size_t>> place_of(const picture& excerpt, const dot_text& text) {
-  if (excerpt.runs.empty()) return std::nullopt;
+// The characters that an excerpt has now, if an edit from `at` to `end` can continue it. It cannot if
+// somebody has changed them, or if the excerpt would be long, since each key copies it.
+std::optional<std::pair<std::size_t, std::size_t>> place_of(const picture& excerpt, const dot_text& text,
+                                                            std::size_t at, std::size_t end) {
+  constexpr std::size_t longest = 2048;  // characters
+  std::size_t count = 0;
+  for (const character_run& each : excerpt.runs)
+    count += static_cast<std::size_t>(each.last - each.first + 1);
+  if (count == 0) return std::nullopt;
   const auto first = text.find({excerpt.runs.front().by, excerpt.runs.front().first});
-  const std::size_t count = length_in(text_unit::characters, excerpt.value.get_ref<const std::string&>());
-  if (!first || count > text.size() - first->first || runs_in(text, first->first, count) != excerpt.runs)
+  if (!first || count > text.size() - first->first ||
+      std::max(first->first + count, end) - std::min(first->first, at) > longest ||
+      runs_in(text, first->first, count) != excerpt.runs)
     return std::nullopt;
   return std::pair(first->first, first->first + count);
 }
@@ -219,7 +226,7 @@ void observe_splice(const document& x, const json_path& path, std::size_t positi
     const std::size_t size = text->size(), at = std::min(position, size),
                       end = at + std::min(count, size - at);
     const bool continues = last != nullptr && last->is == sort::edited && last->path == made.path;
-    const auto earlier = continues ? place_of(last->after, *text) : std::nullopt;
+    const auto earlier = continues ? place_of(last->after, *text, at, end) : std::nullopt;
     const auto [first, stop] = earlier.value_or(std::pair(size, std::size_t{0}));
     const bool is_within = earlier && first <= at && end <= stop;
     from = is_within ? first : std::min(first, at - std::min(at, margin));

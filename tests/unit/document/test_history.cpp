@@ -293,6 +293,20 @@ TEST_CASE("document_history: keys in a long text take little room, also while ot
   CHECK((x.get("/list/0/t") == std::string(100, 'b') + start));
 }
 
+TEST_CASE("document_history: a long paste and the typing within it are one step") {
+  replica ann, bob;
+  document x;
+  x.set(bob, "/t", as_text("()"));
+  document_history mine;
+  mine.splice(x, ann, "/t", 1, 0, std::string(10'000, 'a'));
+  for (std::size_t key = 0; key < 5'000; ++key) mine.splice(x, ann, "/t", 5'000 + key, key % 2, "é");
+  const json edited = x.get();
+  mine.undo(x, ann);
+  CHECK((x.get("/t") == "()" && !mine.can_undo()));
+  mine.redo(x, ann);
+  CHECK((x.get() == edited));
+}
+
 TEST_CASE("document_history: undo finds an edit in the copy of a text that others have changed around it") {
   replica ann, bob;
   document x;
@@ -308,7 +322,7 @@ TEST_CASE("document_history: undo finds an edit in the copy of a text that other
   CHECK(x.get("/list/0/t") == start.substr(0, 900) + start);
 }
 
-TEST_CASE("document_history: distant edits of one step take the room of one") {
+TEST_CASE("document_history: distant edits of one step take little room") {
   replica ann;
   document x;
   const std::string start(50'000, 'a');
