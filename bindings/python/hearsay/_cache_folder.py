@@ -27,6 +27,7 @@ class Folder:
         self.may_have_peers = bool(of_node)
         self.node = Node(shared_dir=path, **of_node)
         self._looked = self._gave_up = -math.inf
+        self._looker = 0  # a process
 
     def sync(self) -> None:
         steps = math.ceil(self.timeout)
@@ -39,13 +40,14 @@ class Folder:
     def require_current(self) -> None:
         """Returns when this process shows all writes that have returned. The calls right after a timeout do not wait again."""
         began = time.monotonic()
-        if 0 <= began - self._looked < NOTICE:
+        # A child has yet to start its node. Under a lock, that could take so long that others take it for stopped.
+        if 0 <= began - self._looked < NOTICE and self._looker == os.getpid():
             return
         while True:
             now, problems = time.monotonic(), self.node.health()
             doubts = [each.text for each in problems if (each.about, each.name) == ("peer", "keeper")]
             if not doubts:
-                self._looked = now
+                self._looked, self._looker = now, os.getpid()
                 return
             self._restore()
             if now >= began + self.timeout or began < self._gave_up + NOTICE:

@@ -16,7 +16,7 @@ pytest.importorskip("django")
 from django.core.exceptions import ImproperlyConfigured  # noqa: E402
 
 import hearsay  # noqa: E402
-from hearsay import _cache_store, _key_locks  # noqa: E402
+from hearsay import _cache_folder, _cache_store, _key_locks, _processes  # noqa: E402
 from hearsay.django import Cache  # noqa: E402
 
 
@@ -241,6 +241,19 @@ def test_a_set_loses_against_a_delete_at_the_same_time_but_not_against_an_expiry
     monkeypatch.setattr(_key_locks, "_acquire", acquire_later)
     here.set("session", "ann, with a cart")
     assert there.get("session") == (None if logs_out else "ann, with a cart")
+
+
+def test_a_forked_worker_holds_no_lock_while_its_node_starts(worker, monkeypatch):
+    cache, start, locks = worker(), _processes.Link._start, []
+    cache.set("visits", 0)
+    monkeypatch.setattr(_cache_folder, "NOTICE", PATIENCE)  # the parent has just used the cache
+    monkeypatch.setattr(_processes.Link, "_start", lambda link: (locks.append(len(_key_locks._open)), start(link))[1])
+    if (child := os.fork()) == 0:
+        try:
+            cache.incr("visits")
+        finally:
+            os._exit(locks != [0])
+    assert (os.waitpid(child, 0)[1], cache.get("visits")) == (0, 1)
 
 
 def test_small_entries_that_never_end_leave_room_for_pages(worker):
