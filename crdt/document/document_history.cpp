@@ -43,16 +43,7 @@ class document_history::parts {
     std::size_t left = from.size();
     detail::undoing::new_ids renamed;
     document delta = detail::transaction::run(x, by, [&] {
-      while (inverse.empty() && left > 0) {
-        const step& last = from[--left];
-        for (auto each = last.rbegin(); each != last.rend(); ++each) {
-          action current = *each;
-          current.rename(renamed);
-          renamed.merge(detail::undoing::take_back(x, by, current, inverse));
-          if (inverse.size() > 1 && absorb(inverse.back(), inverse.end()[-2]))
-            inverse.erase(inverse.end() - 2);
-        }
-      }
+      while (inverse.empty() && left > 0) detail::undoing::take_back(x, by, from[--left], inverse, renamed);
     });
     for (; from.size() > left; from.pop_back()) bytes_ -= bytes_in(from.back());
     if (!renamed.empty()) rename(renamed);
@@ -102,20 +93,17 @@ class document_history::parts {
     });
   }
 
-  // Each action has two copies of some text, so a step must not have one for each edit. Returns true if
-  // `next` now stands for both.
-  static bool absorb(action& next, action& last) {
-    if (last.is != action::sort::edited || next.is != last.is || next.path != last.path ||
-        next.before.runs != last.after.runs)
-      return false;
-    next.before = std::move(last.before);
-    return true;
-  }
-
+  // Each action has two copies of some text, so typing must not make one for each key.
   void join_typing() {
     if (done.back().empty()) return;
-    const std::size_t size = done.back().back().size_bytes();
-    if (absorb(running.front(), done.back().back())) bytes_ -= size, done.back().pop_back();
+    const action& last = done.back().back();
+    action& next = running.front();
+    if (last.is != action::sort::edited || next.is != last.is || next.path != last.path ||
+        next.before.runs != last.after.runs)
+      return;
+    bytes_ -= last.size_bytes();
+    next.before = std::move(done.back().back().before);
+    done.back().pop_back();
   }
 
   void keep_running() {

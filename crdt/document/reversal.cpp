@@ -223,7 +223,14 @@ struct reversal {
     }
   }
 
-  void run(const action& done) {
+  void edit_back(const action& done) {
+    const auto& old = done.before.value.get_ref<const std::string&>();
+    if (!reverse_edit(x, by, slot_at(x, done.path), old, done.before.runs, done.after.runs))
+      reverse_in_copy(done);
+  }
+
+  // The `earlier` edits of the same text go back in the same `write`, since each of those copies the text.
+  void run(const action& done, std::span<const action> earlier = {}) {
     const std::string &path = done.path, parent = parent_of(path);
     if (!path.empty() && x.kind(parent) < json_kind::list) return;  // somebody has replaced it
     const json_kind found = x.kind(path);
@@ -249,9 +256,12 @@ struct reversal {
       case sort::edited:
         if (found != json_kind::text) return;
         return write(path, [&] {
-          const auto& old = done.before.value.get_ref<const std::string&>();
-          if (!reverse_edit(x, by, slot_at(x, path), old, done.before.runs, done.after.runs))
-            reverse_in_copy(done);
+          edit_back(done);
+          for (auto each = earlier.rbegin(); each != earlier.rend(); ++each) {
+            action next = *each;
+            next.path = path;
+            edit_back(next);
+          }
         });
       case sort::inserted:
         if (found != json_kind::absent) write(path, [&] { x.erase(by, path); });
@@ -275,10 +285,22 @@ struct reversal {
 
 }  // namespace
 
-new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse) {
-  reversal once{x, by, inverse};
-  once.run(done);
-  return std::move(once.renamed);
+void take_back(document& x, replica& by, std::span<const action> step, std::vector<action>& inverse,
+               new_ids& renamed) {
+  while (!step.empty()) {
+    action last = step.back();
+    step = step.first(step.size() - 1);
+    const auto is_other = [&](const action& each) {
+      return last.is != sort::edited || each.is != last.is || each.path != last.path;
+    };
+    const auto edits =
+        static_cast<std::size_t>(std::find_if(step.rbegin(), step.rend(), is_other) - step.rbegin());
+    last.rename(renamed);
+    reversal once{x, by, inverse};
+    once.run(last, step.last(edits));
+    renamed.merge(once.renamed);
+    step = step.first(step.size() - edits);
+  }
 }
 
 }  // namespace hearsay::detail::undoing

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -68,7 +69,9 @@ void observe(document& x, replica& by, const json_path& path, function_ref<void(
 void observe_splice(const document& x, const json_path& path, std::size_t position, std::size_t count,
                     function_ref<void()> change, action* last, std::vector<action>& to);
 
-/// Takes an action back as far as nobody has overwritten it. Appends what that does to `inverse`.
-new_ids take_back(document& x, replica& by, const action& done, std::vector<action>& inverse);
+/// Takes the actions of a step back as far as nobody has overwritten them. Appends what that does to
+/// `inverse`, and adds to `renamed`.
+void take_back(document& x, replica& by, std::span<const action> step, std::vector<action>& inverse,
+               new_ids& renamed);
 
 }  // namespace hearsay::detail::undoing
