@@ -79,6 +79,55 @@ TEST_CASE("a member hands its data only to one that has not ended entries too ea
   CHECK(all.leave(1) == (count == 3));
 }
 
+TEST_CASE("an heir whose clock is right again counts only when it has the entries back") {
+  site all(2);
+  all.options.members->leave_timeout = 5min;
+  all.restart_with_data(1, all.options);
+  all.count_at(1);
+  all.set_clock(0, two_hours);
+  all.clock_of(0).offset = 0;  // the node follows it a minute later, while the other one waits
+  CHECK(all.leave(1));
+  CHECK(all.count_at(0) == 1);
+}
+
+TEST_CASE("a node that has saved an object without the entries is no copy before it opens that again") {
+  site all(2);
+  all.options.checkpoint_bytes = 0;
+  all.set_clock(1, two_hours);
+  all.restart_with_data(1, all.options);
+  all.count_at(1);
+  all.churn(0, 50);
+  all.run_for(10s);
+  if (GENERATE(false, true)) all.clock_of(1).offset = 0;
+  all.restart_with_data(1, all.options);
+  all.run_for(1min);
+  CHECK_THAT(all.flaw_of_export(1), Catch::Contains("TTL"));
+  CHECK_FALSE(all.leave(0));
+}
+
+TEST_CASE("a fast clock does not slow the confirmation of other writes down") {
+  site all(2);
+  const auto time_of_syncs = [&] {
+    const gossip::instant begun = all.now();
+    for (tokens::token each = 0; each < 20; ++each) {
+      all.write(1, set, each);
+      REQUIRE(all.sync(1, 2));
+    }
+    return all.now() - begun;
+  };
+  const gossip::duration before = time_of_syncs();
+  all.set_clock(0, two_hours);
+  CHECK(time_of_syncs() < 2 * before);
+}
+
+TEST_CASE("a machine that wakes up without its peers exports without a flaw") {
+  site all(3);
+  all.run_for(1min);
+  all.cut({0});
+  all.set_clock(0, two_hours);
+  CHECK(all.flaw_of_export(0).empty());
+}
+
 TEST_CASE("an export says that a fast clock has taken entries from it") {
   site all(GENERATE(2U, 3U));
   all.set_clock(1, two_hours);

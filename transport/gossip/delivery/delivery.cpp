@@ -131,10 +131,10 @@ std::size_t delivery::least_voters() const {
 void delivery::describe(confirmation& answer) const {
   answer.leaving = !stays();
   // The nodes of a space need not say hello.
-  if (role_rules(with_.options).has_only_attached_peers) answer.standing = hello::takes_updates;
+  if (role_rules(with_.options).has_only_attached_peers) answer.standing |= hello::takes_updates;
   if (!with_.group) return;
   answer.voters = static_cast<std::uint32_t>(std::max(with_.group->voters().voters, least_voters()));
-  answer.standing = with_.standings.own().bits();
+  answer.standing |= with_.standings.own().bits();
 }
 
 // The member has counted more voters than this node: a confirmation can overtake the news that members have

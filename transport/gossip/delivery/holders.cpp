@@ -45,8 +45,17 @@ bool holders::is_folded(const version_vector::entry& batches) const {
 }
 
 bool holders::holds(replica_id who, const mark& updates) const {
-  return of(who).leaving.has_value() && of(who).checked >= updates.writes && !lacks_own_entries(who) &&
+  if (updates.writes == 0 ? has_expired_early(who) : lacks_own_entries(who)) return false;
+  return of(who).leaving.has_value() && of(who).checked >= updates.writes &&
          std::ranges::all_of(updates.batches, [&](const auto& each) { return keeps(who, each); });
+}
+
+// True while this node waits for peers to send the entries again that a wrong clock has ended.
+bool holders::awaits_entries() const {
+  return std::ranges::any_of(with_.objects.incomplete(), [](const auto& each) {
+    return each.second.doubt &&
+           (each.second.cause == gap_cause::expired_early || each.second.cause == gap_cause::inherited);
+  });
 }
 
 // One wrong clock must not stop the confirmation of writes to other objects.
@@ -119,6 +128,7 @@ confirmation holders::answer(const inquiry& asked, instant now) {
   if (const std::uint64_t until = with_.ttls.expired_until();
       until != 0 && with_.peers.is_ahead(until, with_.peers.agreed_time(with_.identity.wall(), now)))
     body.expired_until = until;
+  if (awaits_entries()) body.standing = hello::has_expired_early;
   std::size_t room = with_.options.wire.frame_bytes / 4;
   for (const object_key& each : asked.written) {
     const std::uint64_t era = with_.objects.era(each.name);
@@ -173,8 +183,11 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   known.leaving = body.leaving;
   known.voters = body.voters;
   known.said = standing::in(body.standing);
-  known.expired_until = body.expired_until;
-  all &= !has_expired_early(body.holder);
+  // Nobody knows the deadlines of the entries that the holder waits for. A node that lacks them, too, cannot
+  // help.
+  const bool awaits = (body.standing & hello::has_expired_early) != 0 && !awaits_entries();
+  known.expired_until = awaits ? deadline().milliseconds() - 1 : body.expired_until;
+  all &= !asked.batches.empty() || !has_expired_early(body.holder);
   known.silent_since = instant::max();
   bool followed = true;
   for (std::size_t i = 0; i < body.erased.size(); ++i)

@@ -82,10 +82,11 @@ class holders {
   bool has_expired_early(replica_id who) const {
     return with_.peers.is_ahead(of(who).expired_until, with_.identity.wall());
   }
-  /// True if this node has done so, by the clocks of most machines.
+  /// See `ttl_timer::expired_until`.
+  std::uint64_t expired_until() const { return with_.ttls.expired_until(); }
+  /// True if this node has removed such entries, by the clocks of most machines.
   bool has_expired_early(instant now) const {
-    return with_.peers.is_ahead(with_.ttls.expired_until(),
-                                with_.peers.trusted_time(with_.identity.wall(), now));
+    return with_.peers.is_ahead(expired_until(), with_.peers.trusted_time(with_.identity.wall(), now));
   }
   /// Whether a node keeps these batches. If this node has folded their origin, its folds count, too.
   bool keeps(replica_id who, const version_vector::entry& batches) const;
@@ -131,6 +132,7 @@ class holders {
     bool has_shown_vector = false;
   };
 
+  bool awaits_entries() const;
   bool lacks_own_entries(replica_id who) const;
   inquiry compose(replica_id who, const peer& via, std::span<const mark* const> marks);
   bytes describe(const object_key& erased) const;

@@ -26,8 +26,8 @@ bool export_wait::ready(instant now) {
     if ((joining || lacking != all.end()) && now < repair_until_) return false;
     if (with_.has_expired_early(now))
       flaw_ =
-          "the clock of this machine is ahead of the others, so it has removed entries with a TTL too early. "
-          "Correct the wrong clock, or export on another machine";
+          "the clock of this machine is or was ahead of another one, and has ended entries with a TTL that "
+          "are alive there. Correct the wrong clock, and export again";
     if (joining) flaw_ = "this node has not got all data of its peers yet. Try again when they answer";
     if (lacking != all.end()) {
       const std::string& name = lacking->first.name;

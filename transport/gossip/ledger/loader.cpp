@@ -36,6 +36,7 @@ void restore_object(ledger& into, const records::saved_object& object,
       into.objects.insert(object.key, {.since = now,
                                        .expired = std::move(found.expired[object.key]),
                                        .ages = std::move(found.ages[object.key])});
+  into.ttls.on_loaded(row->second.expired);
   if (object.key.type == 0)
     into.erased.restore(object.key, std::move(found.histories[object.key].erasure), now);
   for (set_aside_delta& each : waiting.take()) {

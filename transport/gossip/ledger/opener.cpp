@@ -125,7 +125,7 @@ void opener::attach(object_table::row* at, opening& steps, instant now) {
   if (with_.identity.has_continued()) slot.state->authors().assume_used();
   if (slot.usage.bound != 0) with_.objects.count_later(*at);
   if (!slot.ages.empty()) slot.state->private_turn()->restore_ages(std::exchange(slot.ages, {}));
-  slot.expired = {};
+  with_.ttls.on_opened(std::exchange(slot.expired, {}));
   with_.objects.name_type(key.type, slot.state->type_name());
   with_.merger.after_merge(slot.state, *slot.state->private_turn(), steps.outcome(), now);
   bool all_merged = true;

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
 #include <set>
 #include <utility>
+#include <vector>
 
 #include <hearsay/crdt/clock.hpp>
 #include <hearsay/crdt/deadline.hpp>
@@ -39,7 +41,16 @@ class ttl_timer {
     return found == objects_.end() ? deadline() : found->second.first;
   }
   /// No entry with a later deadline has ended on this node.
-  std::uint64_t expired_until() const { return expired_until_; }
+  std::uint64_t expired_until() const {
+    return std::max(expired_until_, unopened_.empty() ? 0 : *unopened_.rbegin());
+  }
+  /// Takes the notes that an earlier process has saved for an object. They count until `on_opened`.
+  void on_loaded(const std::vector<expiry_note>& notes) {
+    for (const expiry_note& each : notes) unopened_.insert(each.until);
+  }
+  void on_opened(const std::vector<expiry_note>& notes) {
+    for (const expiry_note& each : notes) unopened_.erase(unopened_.find(each.until));
+  }
   /// True if entries may have ended at a later time than `wall`, so that the clock has gone back.
   bool after(std::uint64_t wall) const { return expired_until_ > wall + wall_clock::tolerance; }
   /// Notes that no object has entries that have ended after `wall`.
@@ -53,7 +64,8 @@ class ttl_timer {
   std::map<object_key, std::pair<deadline, std::weak_ptr<object>>> objects_;
   std::set<std::pair<deadline, object_key>> in_order_;
   instant next_ = instant::max();
-  std::uint64_t expired_until_ = 0;  // see `object_state::expired_until`
+  std::uint64_t expired_until_ = 0;        // see `object_state::expired_until`
+  std::multiset<std::uint64_t> unopened_;  // the same for objects without a state
 };
 
 }  // namespace hearsay::gossip

@@ -105,13 +105,17 @@ std::optional<std::uint64_t> survey::missing_batches(instant now) const {
 }
 
 bool survey::has_expired_early(instant now) const {
-  // The copy for the export of a shared folder may know no other clock than that of its keeper.
-  const auto is_early_keeper = [this](replica_id who) {
+  const bool by_most = with_.holders.has_expired_early(now);
+  return std::ranges::any_of(last_asked_, [&](replica_id who) {
+    const record& known = of(who);
     const peer* const remote = with_.peers.find(who);
-    return role_rules(with_.options).has_keeper && remote != nullptr && remote->seed &&
-           of(who).has_expired_early;
-  };
-  return with_.holders.has_expired_early(now) || std::ranges::any_of(last_asked_, is_early_keeper);
+    if (remote == nullptr || known.awaited || !known.clock_offset) return false;
+    // The copy for the export of a shared folder may know no other clock than that of its keeper.
+    if (role_rules(with_.options).has_keeper && remote->seed) return known.has_expired_early;
+    // After a sleep of this machine, all earlier readings seem to be behind. So it takes a new one.
+    const auto offset = static_cast<std::uint64_t>(*known.clock_offset / std::chrono::milliseconds(1));
+    return by_most && with_.peers.is_ahead(with_.holders.expired_until(), with_.identity.wall() + offset);
+  });
 }
 
 const char* survey::doubt() const {

@@ -73,7 +73,7 @@ class survey {
   /// Counts the batches in these answers that have yet to arrive. Returns nothing once all are here, and each
   /// peer has answered or `export_patience` is over.
   std::optional<std::uint64_t> missing_batches(instant now) const;
-  /// True if the data of this node lacks entries, because the clock of its machine is ahead of most others.
+  /// True if these answers show that the clock of this machine has ended entries too early.
   bool has_expired_early(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
   const char* doubt() const;
