@@ -112,8 +112,8 @@ class sync_server {
   void revoke(const std::string& user);
 
   /// Copies all spaces of a folder into a new file, as they were at one moment. A server may be using the
-  /// folder. Throws `std::runtime_error`. If a space is damaged or not copied yet, it first writes all the
-  /// rest.
+  /// folder. Throws `std::runtime_error`. If a space is damaged, is not copied yet, or lacks entries that a
+  /// fast clock has ended, it first writes all the rest.
   static void backup(const std::string& data_dir, const std::string& file);
   /// Fills a folder without spaces from such a file. Throws in the same way.
   static void restore(const std::string& file, const std::string& data_dir);

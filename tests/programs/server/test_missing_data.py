@@ -235,8 +235,28 @@ def far_way_to(site, server):
     return f"ws://127.0.0.1:{listener.getsockname()[1]}/sync"
 
 
-def test_a_move_brings_no_key_back_that_was_erased_while_the_new_server_was_away(site):
+def ahead_by(offset):
+    """The words before a command whose clock is wrong."""
     library = next(iter(glob.glob("/usr/lib/*/faketime/libfaketimeMT.so.1")), None) or pytest.skip("libfaketime is missing")
+    return "env", f"LD_PRELOAD={library}", f"FAKETIME=+{offset}", "FAKETIME_DONT_FAKE_MONOTONIC=1"
+
+
+def test_a_backup_says_that_a_fast_clock_has_ended_entries(site):
+    server, writer = stopped_with_notes(site).start(*ahead_by("3h")), site.token(seconds=10**6)
+    admin, file = site.token("admin", "*", "admin", 10**6), site.folder / "backup"
+    with site.client(server, token=lambda: writer, catch_up=PATIENCE) as node:
+        node.expiring_map("sessions", ttl=3600)["ann"] = "here"
+        for turn in range(10):  # until a checkpoint has replaced that update
+            node.map("notes")["second"] = f"{turn:020000}"
+            node.sync(1, PATIENCE)
+            until(lambda: server.ask("GET", "/spaces/list/1", admin)[1]["objects"][0]["value"].get("second"), f"{turn:020000}")
+    server.stop()
+    for words in ("backup", file, "--data-dir", server.folder), ("restore", file, "--data-dir", site.folder / "new"):
+        done = command(*words)
+        assert done.returncode == 1 and "lacks entries with a TTL" in done.stderr
+
+
+def test_a_move_brings_no_key_back_that_was_erased_while_the_new_server_was_away(site):
     admin, writer = (site.token(*each, seconds=10**6) for each in (("second", "*", "admin"), ("ann",)))
     old = stopped_with_notes(site).start()
     new = site.server("--follow", far_way_to(site, old), "--token-file", site.file("admin.jwt", admin), name="second")
@@ -246,7 +266,7 @@ def test_a_move_brings_no_key_back_that_was_erased_while_the_new_server_was_away
         del node.map("notes")["first"]
         node.sync(2, PATIENCE)
     for days in 1, 2:  # the tombstone ends, and so does the log
-        later = "env", f"LD_PRELOAD={library}", f"FAKETIME=+{days}d", "FAKETIME_DONT_FAKE_MONOTONIC=1"
+        later = ahead_by(f"{days}d")
         old.stop(), old.start(*later)
         with site.client(old, token=lambda: writer, catch_up=PATIENCE) as node:
             for turn in range(300):
