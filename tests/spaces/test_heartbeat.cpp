@@ -39,6 +39,18 @@ TEST_CASE_METHOD(two_servers, "clients go on to the next server if theirs is fro
   }
 }
 
+TEST_CASE_METHOD(two_servers, "a client prefers a server whose clock is not ahead of its own") {
+  const bool is_connected = GENERATE(false, true);
+  if (!is_connected) server.clock_error = 3 * 3'600'000;
+  device& ann = joined({.valid = 96h});
+  server.clock_error = 3 * 3'600'000;
+  if (is_connected) all.run(2min);
+  CHECK(is_at(ann, second));
+  second.crash();
+  ann.add("milk");
+  CHECK(all.run(1min, [&] { return server.stored_items("list").contains("milk"); }));
+}
+
 TEST_CASE_METHOD(two_servers, "if no server can save, a new client reads, and reports that") {
   device& ann = joined();
   ann.add("milk");

@@ -28,6 +28,7 @@ constexpr duration stable_after = 10s;         // a connection that ends sooner 
 constexpr duration renewal_lead = 1min;        // before a token expires, but at most half of its time
 constexpr duration least_renewal_pause = 2s;   // for `renew_token`
 constexpr duration least_check_pause = 500ms;  // the same for `refuses`
+constexpr duration most_server_lead = 1min;    // of its clock
 
 }  // namespace
 
@@ -254,6 +255,17 @@ class client::parts {
     channel_->on_joined(body, now);
     on_terms();
     if (correction != 0) on_corrected_clock(correction, now);
+    if (is_ahead(body.time)) prefer_other_server("its clock is ahead", now);
+  }
+
+  // Such a server ends entries with a TTL too early. A client that believes it has taken its time by now.
+  bool is_ahead(std::uint64_t server_time) const {
+    return server_time > engine_.self().time().wall() + most_server_lead / 1ms;
+  }
+
+  // The server still has data to read. So the client stays for a while if the others have failed, too.
+  void prefer_other_server(const std::string& why, instant now) {
+    if (options_.servers.size() > (now - joined_at_ >= stable_after ? 1 : failures_ + 1)) give_up(why, now);
   }
 
   void on_corrected_clock(std::int64_t by, instant now) {
@@ -285,10 +297,8 @@ class client::parts {
     const bool stable = now - joined_at_ >= stable_after;
     const bool is_fast = channel_->beat.on_pulse(body, now);
     if (is_fast && stable && channel_->damaged_since() == instant::max()) silences_ = 0;
-    // Such a server still has its data to read. So the client stays for a while if the others have failed,
-    // too.
-    if (!body.saves && options_.servers.size() > (stable ? 1 : failures_ + 1))
-      give_up("it cannot save updates", now);
+    if (!body.saves || is_ahead(body.time))
+      prefer_other_server(body.saves ? "its clock is ahead" : "it cannot save updates", now);
   }
   void on(const channel_end& body, instant now) {
     if (body.channel == heartbeat::refused_channel) return on(pulse{true}, now);
