@@ -157,6 +157,32 @@ TEST_CASE("the processes of a shared folder do not confirm the time of their mac
   CHECK(all.count_at(0) == 1);
 }
 
+TEST_CASE("the status of a new process of a folder looks at the other machines, and not at its keeper") {
+  site all(2);
+  CHECK(all.is_safe_to_stop(all.add_process(0)));
+  SECTION("the other one is down") {
+    all.crash(1);
+    all.log_in(0, 2);
+    all.run_for(20s);
+    CHECK_FALSE(all.is_safe_to_stop(all.add_process(0)));
+  }
+  SECTION("its clock is ahead") {
+    all.set_clock(1, two_hours);
+    const std::size_t process = all.add_process(0);
+    CHECK_FALSE(all.is_safe_to_stop(process));
+    const auto wrong_clock = static_cast<std::size_t>(gossip::problem_kind::member_clock);
+    CHECK(all[process].status(all.now()).problem_counts.at(wrong_clock) == 1);
+  }
+}
+
+TEST_CASE("a process counts its keeper, although that has followed a jump of their clock first") {
+  site all(1);
+  const std::size_t process = all.add_process(0);
+  all.set_clock(0, two_hours);
+  all.log_in(process, 2);
+  CHECK(all.sync(process, 1));
+}
+
 TEST_CASE("the keeper of a folder without other machines drops its notes about ended entries") {
   site all(1);
   all.options.seeds.clear();

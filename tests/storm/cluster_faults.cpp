@@ -195,6 +195,8 @@ void cluster::switch_off(process& at) {
     return at.node->status(now()).objects_only_here == 0;
   });
   if (!safe) return;
+  require(machine_of(at).size() < processes.size() || at.node->status(now()).objects == 0,
+          "the status allows to switch the only machine off");
   note(at.name, "may be switched off");
   copies heirs = heirs_since(call, at, true);
   heirs.erase(at.disk);

@@ -5,7 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "transport/gossip/roles/rules.hpp"
+#include "transport/gossip/peers/own_keeper.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -187,6 +187,8 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   // help.
   const bool awaits = (body.standing & hello::has_expired_early) != 0 && !awaits_entries();
   known.expired_until = awaits ? deadline().milliseconds() - 1 : body.expired_until;
+  // The processes of a folder share one clock, although they follow its jumps at different times.
+  if (is_own_keeper(with_.options, with_.peers.find(body.holder))) known.expired_until = 0;
   all &= !asked.batches.empty() || !has_expired_early(body.holder);
   known.silent_since = instant::max();
   bool followed = true;

@@ -55,9 +55,11 @@ void inquiries::answer_waiting() {
 void inquiries::answer(replica_id sender, const inquiry& asked) {
   confirmation body = with_.holders.answer(asked, asked_at_);
   describe_(body);
-  if (role_rules(with_.options).confirms_what_it_shows)
+  if (role_rules(with_.options).confirms_what_it_shows) {
     std::ranges::transform(asked.batches, body.kept.begin(),
                            [&](const auto& each) { return with_.joining.show(each, sender); });
+    body.expired_until = 0, body.standing &= ~hello::has_expired_early;  // it is no copy in any case
+  }
   if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);
 }
 

@@ -7,7 +7,7 @@
 #include <hearsay/gossip/detail/peers/peers.hpp>
 
 #include "transport/gossip/peers/download.hpp"
-#include "transport/gossip/roles/rules.hpp"
+#include "transport/gossip/peers/own_keeper.hpp"
 #include "transport/membership/draw.hpp"
 
 namespace hearsay::gossip {
@@ -273,11 +273,11 @@ const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) con
 }
 
 std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
-  const role_rules rules(options_);
   std::vector<std::uint64_t> clocks{own};
   for (const auto& [endpoint, each] : all()) {
     // The processes of a folder have the clock of their keeper, and clients take the time of their server.
-    if (each.takes_pushes || rules.relies_on_server || (rules.has_keeper && each.seed)) continue;
+    if (each.takes_pushes || role_rules(options_).relies_on_server || is_own_keeper(options_, &each))
+      continue;
     if (!each.clock_read || now - *each.clock_read >= std::chrono::minutes(10)) continue;
     const auto since = static_cast<std::uint64_t>((now - *each.clock_read) / std::chrono::milliseconds(1));
     clocks.push_back(each.clock == 0 ? 0 : std::min(each.clock + since, own));
@@ -287,8 +287,7 @@ std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
 }
 
 bool peer_table::is_ahead(std::uint64_t time, std::uint64_t of_clock) const {
-  // A process of a shared folder has no limit of its own, since its keeper judges the stamps.
-  const duration lead = role_rules(options_).has_keeper ? std::chrono::minutes(1) : options_.max_clock_lead;
+  const duration lead = role_rules(options_).clock_lead;
   return time > of_clock && time - of_clock > static_cast<std::uint64_t>(lead / std::chrono::milliseconds(1));
 }
 

@@ -9,6 +9,7 @@
 #include <string>
 #include <utility>
 
+#include "transport/gossip/peers/own_keeper.hpp"
 #include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
@@ -79,7 +80,7 @@ class member_report {
 
   /// This node blames its own clock only if most members differ from it in the same direction.
   void judge_clocks() {
-    const duration allowed = node_.options.max_clock_lead / 2;
+    const duration allowed = role_rules(node_.options).clock_lead / 2;
     std::vector<const member_status*> ahead, behind;
     std::size_t measured = 0;
     for (const member_status& each : to_.members) {
@@ -124,7 +125,7 @@ class member_report {
   void add_unlisted_peers(const membership::members& members) {
     for (const auto& [endpoint, each] : node_.peers.all()) {
       if (members.find(each.id) == nullptr && each.unanswered == 0 && !each.closed &&
-          node_.survey.of(each.id).clock_offset > node_.options.max_clock_lead / 2)
+          node_.survey.of(each.id).clock_offset > role_rules(node_.options).clock_lead / 2)
         add(each.id, {endpoint, endpoint, "alive"});
     }
   }
@@ -159,7 +160,8 @@ class member_report {
     row.clock_offset = known.clock_offset;
     if (known.shown) row.lag = known.lag;
     if (row.state == "alive") {
-      if (!is_job && !known.cannot_save && !known.incomplete && !may_have_ended(who, row.endpoint))
+      const bool is_elsewhere = !is_job && !is_own_keeper(node_.options, node_.peers.find(who));
+      if (is_elsewhere && !known.cannot_save && !known.incomplete && !may_have_ended(who, row.endpoint))
         shared_until_ = std::max(shared_until_, known.complete_until);
       if (known.cannot_save) tell(problem_kind::member_behind, row.name, "it cannot save updates");
       if (!known.cannot_save && known.lag >= long_lag)

@@ -6,7 +6,8 @@
 
 #include <hearsay/version.hpp>
 
-#include "transport/gossip/roles/rules.hpp"
+#include "transport/gossip/peers/own_keeper.hpp"
+#include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -39,7 +40,27 @@ survey::record& survey::record_for(replica_id who) {
   return records_[who];
 }
 
-void survey::ask(instant now) { ask(now - question_pause, now); }
+void survey::ask(instant now) {
+  ask(now - question_pause, now);
+  if (role_rules(with_.options).has_keeper && with_.group) greet_other_machines(now);
+}
+
+// A new process of a shared folder has only its keeper as a peer, which says nothing about copies or clocks.
+void survey::greet_other_machines(instant now) {
+  std::vector<std::pair<instant, replica_id>> others;
+  for (const replica_id who : with_.group->others()) {
+    if (with_.peers.find(who) == nullptr && membership::has_vote(*with_.group->known().find(who)))
+      others.emplace_back(of(who).asked.value_or(instant::min()), who);
+  }
+  std::ranges::sort(others);
+  greeted_.clear();
+  for (const auto& [last, who] : others) {
+    if (with_.peers.known() + greeted_.size() >= membership::max_hubs) break;
+    record_for(who).asked = now;
+    greeted_.push_back(who);
+    with_.out.send(with_.group->known().find(who)->profile.endpoint, hello{with_.options.endpoint});
+  }
+}
 
 void survey::ask(instant asked_before, instant now) {
   std::vector<std::pair<instant, const peer*>> due;
@@ -51,27 +72,29 @@ void survey::ask(instant asked_before, instant now) {
   std::ranges::stable_sort(due, {}, [](const auto& each) { return each.first; });
   due.resize(std::min(due.size(), most_asked));
   last_asked_.clear();
-  for (const auto& [last, remote] : due) {
-    record& known = record_for(remote->id);
-    known.asked = now;
-    known.awaited = known.awaited.value_or(now);
-    last_asked_.push_back(remote->id);
-    with_.out.send(remote->endpoint, hello{.endpoint = with_.options.endpoint,
-                                           .abilities = hello::asks_status,
-                                           .asked_at = with_.identity.wall()});
-    with_.rounds.ask_vector(*remote, now);
-  }
+  for (const auto& [last, remote] : due) ask(*remote, now);
+}
+
+void survey::ask(const peer& remote, instant now) {
+  record& known = record_for(remote.id);
+  known.asked = now;
+  known.awaited = known.awaited.value_or(now);
+  last_asked_.push_back(remote.id);
+  with_.out.send(remote.endpoint, hello{.endpoint = with_.options.endpoint,
+                                        .abilities = hello::asks_status,
+                                        .asked_at = with_.identity.wall()});
+  with_.rounds.ask_vector(remote, now);
 }
 
 bool survey::awaits_answers() const {
-  return std::ranges::any_of(last_asked_, [this](replica_id who) {
+  return !greeted_.empty() || std::ranges::any_of(last_asked_, [this](replica_id who) {
     const record& known = of(who);
     return with_.peers.find(who) != nullptr && (known.awaited || known.shown < known.asked);
   });
 }
 
 void survey::ask_for_export(instant now) {
-  last_asked_.clear(), goals_.clear();
+  last_asked_.clear(), greeted_.clear(), goals_.clear();
   ask(now, now);
   for (const replica_id who : last_asked_) goals_[who];
   export_asked_ = now;
@@ -111,7 +134,7 @@ bool survey::has_expired_early(instant now) const {
     const peer* const remote = with_.peers.find(who);
     if (remote == nullptr || known.awaited || !known.clock_offset) return false;
     // The copy for the export of a shared folder may know no other clock than that of its keeper.
-    if (role_rules(with_.options).has_keeper && remote->seed) return known.has_expired_early;
+    if (is_own_keeper(with_.options, remote)) return known.has_expired_early;
     // After a sleep of this machine, all earlier readings seem to be behind. So it takes a new one.
     const auto offset = static_cast<std::uint64_t>(*known.clock_offset / std::chrono::milliseconds(1));
     return by_most && with_.peers.is_ahead(with_.holders.expired_until(), with_.identity.wall() + offset);
@@ -140,6 +163,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
     answer.release =
         HEARSAY_VERSION_MAJOR * 1'000'000 + HEARSAY_VERSION_MINOR * 1'000 + HEARSAY_VERSION_PATCH;
   }
+  if (std::erase(greeted_, from.id) != 0) return ask(from, now), answer;
   const auto found = body.answer ? records_.find(from.id) : records_.end();
   if (found == records_.end() || !found->second.asked) return answer;
   record& known = found->second;

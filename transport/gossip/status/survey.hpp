@@ -88,11 +88,14 @@ class survey {
  private:
   record& record_for(replica_id who);
   void ask(instant asked_before, instant now);
+  void ask(const peer& remote, instant now);
+  void greet_other_machines(instant now);
   void note_goal(replica_id who, std::span<const version_vector::entry> theirs);
 
   const needs with_;
   std::map<replica_id, record> records_;
   std::vector<replica_id> last_asked_;
+  std::vector<replica_id> greeted_;  // members that are asked as soon as they have become peers
   std::map<replica_id, std::optional<goal>> goals_;  // of the last export; nothing until the peer answers
   instant export_asked_{0};
 };

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <hearsay/gossip/detail/peers/peers.hpp>
+
+#include "transport/gossip/roles/rules.hpp"
+
+namespace hearsay::gossip {
+
+/// True if a node with these options is a process of a shared folder, and the peer is the keeper of that
+/// folder.
+inline bool is_own_keeper(const options& of, const peer* remote) {
+  return role_rules(of).has_keeper && remote != nullptr && remote->seed;
+}
+
+}  // namespace hearsay::gossip
