@@ -183,6 +183,26 @@ TEST_CASE("a process counts its keeper, although that has followed a jump of the
   CHECK(all.sync(process, 1));
 }
 
+TEST_CASE("the first node is not alone beside a member whose clock was ahead at its start") {
+  site all(1);
+  all.options.seeds.clear();
+  all.restart_with_data(0, all.options);
+  all[0].erase("sessions", all.now());
+  all.options.seeds = {site::name(0)};
+  all.add(all.options);
+  all.crash(1);
+  all.clock_of(1).offset = two_hours;
+  all.restart(1, all.options);
+  all.count_at(1);
+  all.run_for(1min);
+  all.write(0, set, 1);
+  CHECK(all.sync(0, gossip::copy_count::majority));
+  CHECK(all.read(1, set) == token_set{1});
+  all.log_in(0, 2);
+  CHECK_FALSE(all.sync(0, gossip::copy_count::majority));
+  CHECK_FALSE(all.leave(0));
+}
+
 TEST_CASE("the keeper of a folder without other machines drops its notes about ended entries") {
   site all(1);
   all.options.seeds.clear();

@@ -16,6 +16,8 @@ namespace {
 
 constexpr duration delivery_pause = std::chrono::milliseconds(25);  // the longest between two looks at a wait
 
+constexpr unsigned most_missed_hellos = 128;  // about an hour
+
 bool is_over(const copy_count& wait) { return wait.enough || !wait.discarded.empty(); }
 
 }  // namespace
@@ -84,26 +86,35 @@ bool delivery::knows_members() const {
   return with_.joining.done() || (with_.peers.known() == 0 && !with_.seeds.may_answer());
 }
 
-// The seeds that say that they are members, but whose announcements have not arrived, or wait for their time.
-std::vector<replica_id> delivery::unlisted_seeds() const {
+// The peers that say that they are members, but are not in the list. The announcement of a seed may be on its
+// way. Other peers count while announcements wait for their time, unless they are leaves or do not answer
+// hellos for long.
+std::vector<replica_id> delivery::unlisted_members() const {
   std::vector<replica_id> found;
-  for (const replica_id who : with_.seeds.nodes()) {
-    const peer& each = *with_.peers.find(who);
+  const auto look = [&](const peer& each) {
     const standing said = with_.standings.of(each).value_or(standing());
-    if (said.is_member && !said.abstains && !each.closed && with_.group->known().find(who) == nullptr)
-      found.push_back(who);
+    if (said.is_member && !said.abstains && !each.closed && with_.group->known().find(each.id) == nullptr)
+      found.push_back(each.id);
+  };
+  const auto seeds = with_.seeds.nodes();
+  for (const replica_id who : seeds) look(*with_.peers.find(who));
+  if (!with_.postponed.waits_for_time(/*reserved=*/true)) return found;
+  for (const auto& [endpoint, each] : with_.peers.all()) {
+    if (!seeds.contains(each.id) && !with_.peers.one_way().contains(each.id) &&
+        each.unanswered <= most_missed_hellos)
+      look(each);
   }
   return found;
 }
 
-// True if the list of members may be empty only because the clock of this node is slow.
+// True if the list of members may be empty only because the clock of this node is behind those of the others.
 bool delivery::is_blind() const {
-  return with_.postponed.waits_for_time(/*reserved=*/true) && with_.seeds.has_others() &&
-         with_.group->others().empty();
+  return with_.postponed.waits_for_time(/*reserved=*/true) && with_.group->others().empty() &&
+         (with_.seeds.has_others() || !unlisted_members().empty());
 }
 
 std::vector<replica_id> delivery::other_members() const {
-  return is_blind() ? unlisted_seeds() : with_.group->others();
+  return is_blind() ? unlisted_members() : with_.group->others();
 }
 
 bool delivery::has_vote() const {
@@ -125,7 +136,7 @@ std::size_t delivery::least_voters() const {
   const standing& own = with_.standings.own();
   const bool has_met = own.caught_up || (own.once_caught_up && with_.group->remembers_others());
   const bool is_unsure = !knows_members() || is_blind() || (!has_met && with_.seeds.has_others());
-  return has_vote() && (is_unsure || !unlisted_seeds().empty()) ? 2 : 0;
+  return has_vote() && (is_unsure || !unlisted_members().empty()) ? 2 : 0;
 }
 
 void delivery::describe(confirmation& answer) const {

@@ -156,7 +156,7 @@ class delivery {
   bool take_mark(wait& of);
   bool is_saved(const mark& updates) const;
   bool all_kept(const mark& relayed, const std::vector<replica_id>& by) const;
-  std::vector<replica_id> unlisted_seeds() const;
+  std::vector<replica_id> unlisted_members() const;
   bool is_blind() const;
   std::vector<replica_id> other_members() const;
   bool has_vote() const;
