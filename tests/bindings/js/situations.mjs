@@ -178,7 +178,8 @@ test("a replica follows the correction of its server's clock, but no jump of it"
 
   set_clock(86_400);
   for (const end = performance.now() + 3000; performance.now() < end;) {  // a pulse follows a write within a second
-    bob.counter("hits").add(), await bob.sync();
+    bob.counter("hits").add();  // `sync` would wait, since the server has dropped the code
+    await until(() => ann.counter("hits").value, bob.counter("hits").value);
     assert.equal(bob.expiring_map("codes").get("bob"), "1");
   }
 });
