@@ -51,6 +51,34 @@ TEST_CASE_METHOD(two_servers, "a client prefers a server whose clock is not ahea
   CHECK(all.run(1min, [&] { return server.stored_items("list").contains("milk"); }));
 }
 
+TEST_CASE_METHOD(two_servers, "a client with a slow clock stays with the server that is least ahead") {
+  const std::string old_token = all.token_for({.valid = 96h});
+  all.run(20min);
+  server_machine* const fast = GENERATE_REF(as<server_machine*>(), nullptr, &server, &second);
+  if (fast != nullptr) fast->clock_error = 3 * 3'600'000;
+  device& ann = all.add_device({});
+  ann.crash();
+  ann.fixed_token = old_token;
+  ann.clock_error = -90'000;
+  ann.start();
+  all.run(10s);
+  CHECK(is_at(ann, fast == &second ? server : second));
+  const auto connection = ann.connection;
+  all.run(10min);
+  CHECK(ann.connection == connection);
+}
+
+TEST_CASE_METHOD(two_servers, "a client stays with a fast server while the other one is down") {
+  server.clock_error = 3 * 3'600'000;
+  second.crash();
+  device& ann = joined({.valid = 96h});
+  all.run(1min);
+  const auto connection = ann.connection;
+  all.run(10min);
+  CHECK(ann.connection == connection);
+  CHECK(is_at(ann, server));
+}
+
 TEST_CASE_METHOD(two_servers, "if no server can save, a new client reads, and reports that") {
   device& ann = joined();
   ann.add("milk");

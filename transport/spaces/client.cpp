@@ -8,6 +8,7 @@
 #include "transport/spaces/client_channel.hpp"
 #include "transport/spaces/client_time.hpp"
 #include "transport/spaces/refusal_check.hpp"
+#include "transport/spaces/server_leads.hpp"
 
 namespace hearsay::spaces {
 namespace {
@@ -28,7 +29,6 @@ constexpr duration stable_after = 10s;         // a connection that ends sooner 
 constexpr duration renewal_lead = 1min;        // before a token expires, but at most half of its time
 constexpr duration least_renewal_pause = 2s;   // for `renew_token`
 constexpr duration least_check_pause = 500ms;  // the same for `refuses`
-constexpr duration most_server_lead = 1min;    // of its clock
 
 }  // namespace
 
@@ -250,22 +250,26 @@ class client::parts {
       channel_.emplace(engine_, host_, server());
       channel_->beat.on_first_trip(now - asked_at);
       joined_at_ = now;
+      leads_.on_admitted(lead_of(body.time));
       events_.add(event_kind::server_joined, {}, {}, fmt::format("connected to {}", server()));
     }
     channel_->on_joined(body, now);
     on_terms();
     if (correction != 0) on_corrected_clock(correction, now);
-    if (is_ahead(body.time)) prefer_other_server("its clock is ahead", now);
+    avoid_fast_clock(body.time, now);
+  }
+
+  std::uint64_t lead_of(std::uint64_t server_time) const {
+    return server_time - std::min(server_time, engine_.self().time().wall());
   }
 
   // Such a server ends entries with a TTL too early. A client that believes it has taken its time by now.
-  bool is_ahead(std::uint64_t server_time) const {
-    return server_time > engine_.self().time().wall() + most_server_lead / 1ms;
-  }
-
-  // The server still has data to read. So the client stays for a while if the others have failed, too.
-  void prefer_other_server(const std::string& why, instant now) {
-    if (options_.servers.size() > (now - joined_at_ >= stable_after ? 1 : failures_ + 1)) give_up(why, now);
+  void avoid_fast_clock(std::uint64_t server_time, instant now) {
+    const std::size_t present = server_;
+    leads_.note(present, lead_of(server_time));
+    if (!leads_.has_better_than(present)) return;
+    give_up("its clock is ahead", now);
+    leads_.note(present, lead_of(server_time));  // that was no failure: it may still be the best one
   }
 
   void on_corrected_clock(std::int64_t by, instant now) {
@@ -297,8 +301,11 @@ class client::parts {
     const bool stable = now - joined_at_ >= stable_after;
     const bool is_fast = channel_->beat.on_pulse(body, now);
     if (is_fast && stable && channel_->damaged_since() == instant::max()) silences_ = 0;
-    if (!body.saves || is_ahead(body.time))
-      prefer_other_server(body.saves ? "its clock is ahead" : "it cannot save updates", now);
+    // Such a server still has its data to read. So the client stays for a while if the others have failed,
+    // too.
+    if (!body.saves && options_.servers.size() > (stable ? 1 : failures_ + 1))
+      return give_up("it cannot save updates", now);
+    if (body.time != 0) avoid_fast_clock(body.time, now);
   }
   void on(const channel_end& body, instant now) {
     if (body.channel == heartbeat::refused_channel) return on(pulse{true}, now);
@@ -356,6 +363,7 @@ class client::parts {
 
   void try_next(duration longest, instant now) {
     disconnect(now);
+    leads_.on_failure(server_);
     server_ = (server_ + 1) % options_.servers.size();
     pause(longest, now);
     // `stop` waits for the other servers, but not for another turn.
@@ -388,6 +396,7 @@ class client::parts {
   gossip::event_list events_;
   std::optional<gossip::diagnosis> problem_;
   client_time time_;
+  server_leads leads_{options_.servers.size()};
   bool online_ = true;
 
   std::string token_;
