@@ -191,16 +191,40 @@ TEST_CASE("the first node is not alone beside a member whose clock was ahead at 
   all.options.seeds = {site::name(0)};
   all.add(all.options);
   all.crash(1);
-  all.clock_of(1).offset = two_hours;
+  all.clock_of(1).offset = 100 * two_hours;
   all.restart(1, all.options);
   all.count_at(1);
   all.run_for(1min);
   all.write(0, set, 1);
   CHECK(all.sync(0, gossip::copy_count::majority));
   CHECK(all.read(1, set) == token_set{1});
-  all.log_in(0, 2);
-  CHECK_FALSE(all.sync(0, gossip::copy_count::majority));
-  CHECK_FALSE(all.leave(0));
+  const auto check_alone = [&](bool is_alone) {
+    all.run_for(30s);
+    all.write(0, set, 2);
+    CHECK(all.sync(0, gossip::copy_count::majority) == is_alone);
+    CHECK(all.leave(0) == is_alone);
+  };
+  SECTION("it drops an entry") {
+    all.log_in(0, 2);
+    check_alone(false);
+  }
+  SECTION("its connection has ended") {
+    all.crash(1);
+    all[0].lost(site::name(1), all.now());
+    const bool is_forgotten = GENERATE(false, true);
+    if (is_forgotten) all.run_for(25h);
+    check_alone(is_forgotten);
+  }
+  SECTION("the first node has restarted without it") {
+    all.cut({1});
+    all.options.seeds.clear();
+    all.restart_with_data(0, all.options);
+    check_alone(false);
+  }
+  SECTION("it has left") {
+    REQUIRE(all.leave(1));
+    check_alone(true);
+  }
 }
 
 TEST_CASE("the keeper of a folder without other machines drops its notes about ended entries") {

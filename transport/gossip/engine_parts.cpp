@@ -63,8 +63,8 @@ void engine_parts::join(instant now) {
   group.reset();
   if (!options.members) return;
   const gossip::group::needs with{
-      options, random, events,   identity,  ledger.flushes, ledger.own, ledger.durability,
-      peers,   out,    contacts, standings, rounds,         holders};
+      options,           random, events, identity, ledger.objects, ledger.flushes, ledger.own,
+      ledger.durability, peers,  out,    contacts, standings,      rounds,         holders};
   group = std::make_unique<gossip::group>(
       with, ledger.open<membership::members, no_mutex>(engine::members_name, now), *options.members, now);
 }

@@ -16,8 +16,6 @@ namespace {
 
 constexpr duration delivery_pause = std::chrono::milliseconds(25);  // the longest between two looks at a wait
 
-constexpr unsigned most_missed_hellos = 128;  // about an hour
-
 bool is_over(const copy_count& wait) { return wait.enough || !wait.discarded.empty(); }
 
 }  // namespace
@@ -86,23 +84,17 @@ bool delivery::knows_members() const {
   return with_.joining.done() || (with_.peers.known() == 0 && !with_.seeds.may_answer());
 }
 
-// The peers that say that they are members, but are not in the list. The announcement of a seed may be on its
-// way. Other peers count while announcements wait for their time, unless they are leaves or do not answer
-// hellos for long.
+// The peers that say that they are members, but whose announcements wait for their time. That of a seed may
+// also be on its way.
 std::vector<replica_id> delivery::unlisted_members() const {
+  auto candidates = with_.seeds.nodes();
+  for (const replica_id who : with_.group->hidden()) candidates.insert(who);
   std::vector<replica_id> found;
-  const auto look = [&](const peer& each) {
-    const standing said = with_.standings.of(each).value_or(standing());
-    if (said.is_member && !said.abstains && !each.closed && with_.group->known().find(each.id) == nullptr)
-      found.push_back(each.id);
-  };
-  const auto seeds = with_.seeds.nodes();
-  for (const replica_id who : seeds) look(*with_.peers.find(who));
-  if (!with_.postponed.waits_for_time(/*reserved=*/true)) return found;
-  for (const auto& [endpoint, each] : with_.peers.all()) {
-    if (!seeds.contains(each.id) && !with_.peers.one_way().contains(each.id) &&
-        each.unanswered <= most_missed_hellos)
-      look(each);
+  for (const replica_id who : candidates) {
+    const peer* const each = with_.peers.find(who);
+    if (each == nullptr || each->closed || with_.group->known().find(who) != nullptr) continue;
+    const standing said = with_.standings.of(*each).value_or(standing());
+    if (said.is_member && !said.abstains) found.push_back(who);
   }
   return found;
 }
@@ -110,7 +102,7 @@ std::vector<replica_id> delivery::unlisted_members() const {
 // True if the list of members may be empty only because the clock of this node is behind those of the others.
 bool delivery::is_blind() const {
   return with_.postponed.waits_for_time(/*reserved=*/true) && with_.group->others().empty() &&
-         (with_.seeds.has_others() || !unlisted_members().empty());
+         (with_.seeds.has_others() || !with_.group->hidden().empty());
 }
 
 std::vector<replica_id> delivery::other_members() const {

@@ -59,7 +59,8 @@ group::group(const needs& with, std::shared_ptr<replicated<membership::members>>
           [this](const membership::members& changes) {
             for (const auto& [who, what] : changes.all()) changed_.push_back(who);
           },
-          {.local = true})) {
+          {.local = true})),
+      ticked_(now) {
   detector_.lacks_batches = [this](replica_id who) {
     return with_.holders.of(who).acked < with_.own.sealed();
   };
@@ -166,6 +167,11 @@ std::vector<replica_id> group::others() const {
   return found;
 }
 
+std::vector<replica_id> group::hidden() const {
+  return hidden_.find(with_.objects.at(members_->key()).waiting, known(), ticked_ - own_.forget_after,
+                      with_.options.wire);
+}
+
 bool group::remembers_others() const { return known().by_name().size() > 1; }
 
 bool group::misses_others() const {
@@ -179,7 +185,13 @@ bool group::misses_others() const {
   const auto forgotten = [&](const saved_contacts::lost_peer& each) {
     return !each.name.empty() && !all.contains(each.name);
   };
-  return std::ranges::any_of(all, dead) || std::ranges::any_of(with_.contacts.all_lost(), forgotten);
+  // No failure detector watches a hidden member.
+  const auto is_out_of_reach = [this](replica_id who) {
+    const peer* const remote = with_.peers.find(who);
+    return remote == nullptr || remote->closed;
+  };
+  return std::ranges::any_of(all, dead) || std::ranges::any_of(with_.contacts.all_lost(), forgotten) ||
+         std::ranges::any_of(hidden(), is_out_of_reach);
 }
 
 timestamp group::ago(duration time) const {
@@ -290,6 +302,7 @@ peer* group::restore_peer(replica_id sender, instant now) {
 }
 
 void group::tick(instant now) {
+  ticked_ = now;
   electorate_.tick(now);
   detector_.tick(known(), now);
   reunion_.tick(known(), with_.out, with_.options.endpoint, now);

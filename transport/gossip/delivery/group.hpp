@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <hearsay/gossip/detail/identity.hpp>
+#include <hearsay/gossip/detail/ledger/object_table.hpp>
 #include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/object.hpp>
@@ -19,6 +20,7 @@
 #include <hearsay/wire/frame.hpp>
 
 #include "transport/gossip/delivery/electorate.hpp"
+#include "transport/gossip/delivery/hidden_members.hpp"
 #include "transport/gossip/delivery/holders.hpp"
 #include "transport/gossip/delivery/pruning.hpp"
 #include "transport/gossip/delivery/reunion.hpp"
@@ -43,6 +45,7 @@ class group {
     peer_table::generator& random;
     event_list& events;
     const gossip::identity& identity;
+    const object_table& objects;
     flush_queue& flushes;
     const own_batches& own;
     gossip::durability& durability;
@@ -71,6 +74,8 @@ class group {
   std::map<replica_id, std::uint64_t> unacknowledged() const;
   /// The live members that are no earlier processes of this node.
   std::vector<replica_id> others() const;
+  /// The voters that are not `known`, because their announcements wait for their time.
+  std::vector<replica_id> hidden() const;
   /// The members that count in a majority.
   voter_count voters() const { return electorate_.count(known(), ago(own_.forget_after)); }
   /// True if this node knows of another member, even one that is dead or has left.
@@ -155,6 +160,8 @@ class group {
   decltype(members_->on_change({})) listener_;
   std::string failure_;  // of the peer that was unlinked last, for the report of its death
   electorate electorate_;
+  mutable hidden_members hidden_;  // caches what it has decoded
+  instant ticked_;
   bool abstains_ = false;  // as announced
   bool returns_ = false;   // see `plan_return`
   pruning pruning_;
