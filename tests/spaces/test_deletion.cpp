@@ -51,6 +51,27 @@ TEST_CASE_METHOD(backed_up,
   check_next_start({"milk", "tea"});
 }
 
+TEST_CASE_METHOD(backed_up, "a client keeps its copy until the deletion is on the server's disk") {
+  server.disk.filled = true;
+  ann.add("tea");
+  server.core->erase("list", all.now);
+  server.serve();
+  all.run(GENERATE(1s, 120s));  // she is still connected, or has tried again
+  CHECK(ann.items() == strings{"milk", "tea"});
+  SECTION("a crash undoes it") {
+    server.disk.crash(0);
+    server.crash();
+    server.disk.filled = false;
+    server.start();
+    check_next_start({"milk", "tea"});
+  }
+  SECTION("the disk gets room") {
+    server.disk.filled = false;
+    CHECK(all.run(1min, [&] { return ann.had(event_kind::space_deleted); }));
+    CHECK(ann.items().empty());
+  }
+}
+
 TEST_CASE_METHOD(backed_up, "a tab that has dropped its copy exchanges nothing with another tab") {
   device& tab = joined();
   tab.link->set_online(false, all.now);

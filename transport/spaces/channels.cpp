@@ -134,11 +134,31 @@ void channels::close(link which, reason cause, std::string text, instant now) {
     const bool is_new = found != all_.end() && with_.copies.lacks(found->second.space);
     is_new ? void(++with_.stats.busy) : with_.outages.on_busy(text, now);
   }
+  // The client drops its copy, which may have the only record of some writes. A crash must not undo the
+  // deletion after that.
+  if (const auto found = all_.find(which); cause == reason::deleted && found != all_.end() &&
+                                           with_.disk.confirmed() < with_.table.last_pinned_write()) {
+    channel waiting{found->second.space};
+    drop(which, now);
+    all_.emplace(which, std::move(waiting));
+    deleted_.emplace(which, with_.table.last_pinned_write());
+    return;
+  }
   drop(which, now);
   with_.out.send(which, end_of(which.channel, cause, std::move(text)));
 }
 
+void channels::stored(instant now) {
+  for (auto next = deleted_.begin(); next != deleted_.end();) {
+    const auto [which, write] = *next++;
+    if (with_.disk.confirmed() < write) continue;
+    drop(which, now);
+    with_.out.send(which, end_of(which.channel, reason::deleted, was_deleted().what()));
+  }
+}
+
 void channels::drop(link which, instant now) {
+  deleted_.erase(which);
   const auto gone = all_.extract(which);
   if (gone.empty() || !gone.mapped().allowed) return;
   const channel& was = gone.mapped();

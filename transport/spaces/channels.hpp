@@ -38,7 +38,7 @@ class channels {
   /// Throws `decode_error` for a ticket that no client would send.
   void on_handover(server::connection from, handover body, instant now);
   void on_retry(link from, bool withdrawn, instant now);
-  /// Ends a channel, and tells the client why.
+  /// Ends a channel, and tells the client why. It learns of a deletion only when that is on the disk.
   void close(link which, reason cause, std::string text, instant now);
   /// Ends a channel without a word.
   void drop(link which, instant now);
@@ -49,6 +49,8 @@ class channels {
   /// True if a connection has a channel that is open.
   bool has_open(server::connection of) const;
 
+  /// Reports the deletions that the store has confirmed.
+  void stored(instant now);
   /// Ends the channels whose tokens have expired.
   void tick(instant now);
   instant next() const { return expiries_.empty() ? instant::max() : expiries_.begin()->first; }
@@ -69,6 +71,7 @@ class channels {
   const needs with_;
   std::map<link, channel> all_;
   std::set<std::pair<instant, link>> expiries_;
+  std::map<link, std::uint64_t> deleted_;  // the channels that wait for this write of the store
   std::map<std::string, std::set<link>> by_user_;
   std::map<std::string, std::size_t> created_;  // spaces, by their users, in the hour that ends at
   instant hour_ends_{0};

@@ -189,7 +189,10 @@ void server::on_close(connection which, instant now) { parts_->drop(which, now);
 
 bool server::is_partner(connection which) const { return parts_->partners.has(which); }
 
-void server::stored(instant now) { parts_->table.stored(now); }
+void server::stored(instant now) {
+  parts_->table.stored(now);
+  parts_->channels.stored(now);
+}
 
 void server::tick(instant now) {
   parts_->tie_loose_ends(now);

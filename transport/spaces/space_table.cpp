@@ -34,7 +34,7 @@ gossip::engine& space_table::pin(const std::string& name, decltype(server_option
 
 std::uint64_t space_table::serve_pinned(instant now) {
   serve(*pinned_, now);
-  return pinned_->live()->storage().last_write();
+  return last_pinned_write();
 }
 
 std::size_t space_table::clients_of(const std::string& name) const {

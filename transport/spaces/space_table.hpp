@@ -58,6 +58,8 @@ class space_table {
                       std::function<void(instant)> after_step, instant now);
   /// Passes on what the caller has done with that engine. Returns the store's number of its last write.
   std::uint64_t serve_pinned(instant now);
+  /// That number alone.
+  std::uint64_t last_pinned_write() const { return pinned_->live()->storage().last_write(); }
 
   /// The number of clients of a space.
   std::size_t clients_of(const std::string& name) const;
