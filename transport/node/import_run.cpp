@@ -191,8 +191,8 @@ class import_run {
     gossip::copy_count count = reach_majority(here_, *plan_.majority_patience);
     if (count.enough) return count;
     throw gossip::storage_error(
-        fmt::format("this node reaches no majority ({} of {} answer). Try another machine, or override this "
-                    "check with --force",
+        fmt::format("this node reaches no majority ({} of {} answer and can save). Look for the cause in its "
+                    "status, try another machine, or override this check with --force",
                     count.own + count.others.size(), count.voters));
   }
 
