@@ -153,8 +153,16 @@ void spaces::delete_and_restore(const std::string& space) {
   const server_backup before = back_up(first);
   process& away = *std::ranges::find(processes, space, &process::space);
   kill(away);
+  const bool disks_hang = draw.one_in(2);
+  for (server& each : servers) each.machine.disk_hangs = disks_hang;
   first.machine.core->erase(space, now());
   first.machine.serve();
+  if (disks_hang) run(10s);
+  for (const process& each : processes) {
+    require(each.node == nullptr || each.node->ban() != gossip::write_ban::deleted,
+            each.name + " drops its copy for a deletion that is on no disk");
+  }
+  for (server& each : servers) each.machine.disk_hangs = false;
   run(10s);
   start(away);
   run(1min);
