@@ -243,7 +243,7 @@ deployment::confirmation spaces::wait_for_copies(process& at, std::size_t wanted
 // A program would give up now. The storm goes on waiting, because the updates still have to arrive.
 void spaces::check_refusal(const process& at) {
   ++counts["refused waits"];
-  require(at.demoted || has_small_spaces_ || now() < locked_out_[at.name],
+  require(at.demoted || has_small_spaces_ || now() < locked_out_[device_of(at).token.user],
           at.name + " is refused without a reason");
 }
 
