@@ -72,11 +72,23 @@ TEST_CASE_METHOD(two_servers, "a client stays with a fast server while the other
   server.clock_error = 3 * 3'600'000;
   second.crash();
   device& ann = joined({.valid = 96h});
-  all.run(1min);
+  all.run(2h);
   const auto connection = ann.connection;
   all.run(10min);
   CHECK(ann.connection == connection);
   CHECK(is_at(ann, server));
+  second.start();
+  CHECK(all.run(61min, [&] { return is_at(ann, second); }));
+}
+
+TEST_CASE_METHOD(two_servers, "a client returns from a fast server when its own has restarted") {
+  second.clock_error = 3 * 3'600'000;
+  device& ann = joined({.valid = 96h});
+  all.run(1min);
+  server.crash();
+  REQUIRE(all.run(5s, [&] { return is_at(ann, second); }));
+  server.start();
+  CHECK(all.run(1min, [&] { return is_at(ann, server); }));
 }
 
 TEST_CASE_METHOD(two_servers, "if no server can save, a new client reads, and reports that") {

@@ -267,9 +267,9 @@ class client::parts {
   void avoid_fast_clock(std::uint64_t server_time, instant now) {
     const std::size_t present = server_;
     leads_.note(present, lead_of(server_time));
-    if (!leads_.has_better_than(present)) return;
+    if (!leads_.has_better_than(present, now)) return;
     give_up("its clock is ahead", now);
-    leads_.note(present, lead_of(server_time));  // that was no failure: it may still be the best one
+    leads_.forgive(present);  // it may still be the best one
   }
 
   void on_corrected_clock(std::int64_t by, instant now) {
@@ -363,7 +363,7 @@ class client::parts {
 
   void try_next(duration longest, instant now) {
     disconnect(now);
-    leads_.on_failure(server_);
+    leads_.on_failure(server_, now);
     server_ = (server_ + 1) % options_.servers.size();
     pause(longest, now);
     // `stop` waits for the other servers, but not for another turn.

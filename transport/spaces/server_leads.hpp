@@ -2,36 +2,58 @@
 #pragma once
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <limits>
 #include <vector>
+
+#include <hearsay/gossip/options.hpp>
 
 namespace hearsay::spaces {
 
 /// How far the clock of each server was ahead of a client's, in milliseconds. A client cannot tell a fast
-/// server from its own slow clock. So it tries each server once, and then stays with one of the least lead.
+/// server from its own slow clock. So it tries each server, and then stays with one of the least lead.
 class server_leads {
  public:
+  using instant = gossip::instant;
+
   /// Right clocks differ by less.
   static constexpr std::uint64_t tolerance = 60'000;
+  /// A client does not move to a server that has just failed. The pause doubles, since each attempt
+  /// interrupts its transfers.
+  static constexpr gossip::duration least_pause = std::chrono::seconds(10),
+                                    most_pause = std::chrono::hours(1);
 
-  explicit server_leads(std::size_t servers) : leads_(servers) {}
+  explicit server_leads(std::size_t servers) : all_(servers) {}
 
-  void note(std::size_t server, std::uint64_t lead) { leads_.at(server) = lead; }
-  /// True if another server may have less of a lead.
-  bool has_better_than(std::size_t server) const {
-    return leads_.at(server) - std::ranges::min(leads_) > tolerance;
+  void note(std::size_t server, std::uint64_t lead) { all_.at(server).lead = lead; }
+  /// True if another server may have less of a lead, and may work.
+  bool has_better_than(std::size_t server, instant now) const {
+    const std::uint64_t lead = all_.at(server).lead;
+    return std::ranges::any_of(all_, [&](const record& each) {
+      return each.avoided_until <= now && each.lead < lead && lead - each.lead > tolerance;
+    });
   }
   /// At a server with the client's time, all earlier knowledge ends: it may be old when the client needs it.
   void on_admitted(std::uint64_t lead) {
-    if (lead < tolerance / 2) std::ranges::fill(leads_, 0);
+    if (lead < tolerance / 2) std::ranges::fill(all_, record());
   }
-  /// The client does not return to this server for its clock.
-  void on_failure(std::size_t server) { note(server, std::numeric_limits<std::uint64_t>::max()); }
+  void on_failure(std::size_t server, instant now) {
+    record& of = all_.at(server);
+    of.pause =
+        now - most_pause > of.avoided_until ? least_pause : std::clamp(2 * of.pause, least_pause, most_pause);
+    of.avoided_until = now + of.pause;
+  }
+  /// Takes a failure back: the client has left this server only for its lead.
+  void forgive(std::size_t server) { all_.at(server) = {.lead = all_.at(server).lead}; }
 
  private:
-  std::vector<std::uint64_t> leads_;  // 0 until the client knows better
+  struct record {
+    std::uint64_t lead = 0;  // until the client knows better
+    gossip::duration pause{0};
+    instant avoided_until = instant::min();
+  };
+  std::vector<record> all_;
 };
 
 }  // namespace hearsay::spaces
