@@ -185,24 +185,26 @@ TEST_CASE("a process counts its keeper, although that has followed a jump of the
 
 TEST_CASE("the first node is not alone beside a member whose clock was ahead at its start") {
   site all(1);
+  all.options.members->forget_after = 3h;
   all.options.seeds.clear();
   all.restart_with_data(0, all.options);
   all[0].erase("sessions", all.now());
   all.options.seeds = {site::name(0)};
   all.add(all.options);
   all.crash(1);
-  all.clock_of(1).offset = 100 * two_hours;
+  const bool is_far_ahead = GENERATE(false, true);  // by more than `forget_after`
+  all.clock_of(1).offset = (is_far_ahead ? 100 : 1) * two_hours;
   all.restart(1, all.options);
   all.count_at(1);
   all.run_for(1min);
   all.write(0, set, 1);
   CHECK(all.sync(0, gossip::copy_count::majority));
   CHECK(all.read(1, set) == token_set{1});
-  const auto check_alone = [&](bool is_alone) {
+  const auto check_alone = [&](bool has_majority, bool can_leave = false) {
     all.run_for(30s);
     all.write(0, set, 2);
-    CHECK(all.sync(0, gossip::copy_count::majority) == is_alone);
-    CHECK(all.leave(0) == is_alone);
+    CHECK(all.sync(0, gossip::copy_count::majority) == has_majority);
+    CHECK(all.leave(0) == can_leave);
   };
   SECTION("it drops an entry") {
     all.log_in(0, 2);
@@ -211,19 +213,19 @@ TEST_CASE("the first node is not alone beside a member whose clock was ahead at 
   SECTION("its connection has ended") {
     all.crash(1);
     all[0].lost(site::name(1), all.now());
-    const bool is_forgotten = GENERATE(false, true);
-    if (is_forgotten) all.run_for(25h);
+    const bool is_forgotten = is_far_ahead && GENERATE(false, true);
+    if (is_forgotten) all.run_for(4h);
     check_alone(is_forgotten);
   }
   SECTION("the first node has restarted without it") {
     all.cut({1});
     all.options.seeds.clear();
     all.restart_with_data(0, all.options);
-    check_alone(false);
+    check_alone(is_far_ahead);  // or it would have no majority after each restart, for as long as that lead
   }
   SECTION("it has left") {
     REQUIRE(all.leave(1));
-    check_alone(true);
+    check_alone(true, /*can_leave=*/true);
   }
 }
 

@@ -60,6 +60,7 @@ group::group(const needs& with, std::shared_ptr<replicated<membership::members>>
             for (const auto& [who, what] : changes.all()) changed_.push_back(who);
           },
           {.local = true})),
+      started_(now),
       ticked_(now) {
   detector_.lacks_batches = [this](replica_id who) {
     return with_.holders.of(who).acked < with_.own.sealed();
@@ -167,9 +168,24 @@ std::vector<replica_id> group::others() const {
   return found;
 }
 
+std::vector<hidden_members::voter> group::all_hidden() const {
+  return hidden_.find(with_.objects.at(members_->key()).waiting, known(), with_.options.wire);
+}
+
+// A member that is gone must not vote until its time comes, which can take years. A restart sets all its
+// deltas aside again, so that is no sign of life.
 std::vector<replica_id> group::hidden() const {
-  return hidden_.find(with_.objects.at(members_->key()).waiting, known(), ticked_ - own_.forget_after,
-                      with_.options.wire);
+  std::vector<replica_id> found;
+  const std::uint64_t soon =
+      with_.identity.wall() + static_cast<std::uint64_t>(own_.forget_after / std::chrono::milliseconds(1));
+  for (const auto& each : all_hidden()) {
+    const peer* const remote = with_.peers.find(each.id);
+    const bool answers = remote != nullptr && !remote->closed && remote->unanswered == 0;
+    if (answers || each.stamp.milliseconds() <= soon ||
+        each.arrived > std::max(started_, ticked_ - own_.forget_after))
+      found.push_back(each.id);
+  }
+  return found;
 }
 
 bool group::remembers_others() const { return known().by_name().size() > 1; }
@@ -186,12 +202,12 @@ bool group::misses_others() const {
     return !each.name.empty() && !all.contains(each.name);
   };
   // No failure detector watches a hidden member.
-  const auto is_out_of_reach = [this](replica_id who) {
-    const peer* const remote = with_.peers.find(who);
+  const auto is_out_of_reach = [this](const hidden_members::voter& each) {
+    const peer* const remote = with_.peers.find(each.id);
     return remote == nullptr || remote->closed;
   };
   return std::ranges::any_of(all, dead) || std::ranges::any_of(with_.contacts.all_lost(), forgotten) ||
-         std::ranges::any_of(hidden(), is_out_of_reach);
+         std::ranges::any_of(all_hidden(), is_out_of_reach);
 }
 
 timestamp group::ago(duration time) const {

@@ -142,6 +142,7 @@ class group {
   template <class Change>
   void update(Change change, instant now);
   membership::profile profile() const;
+  std::vector<hidden_members::voter> all_hidden() const;
   membership::tag_map with_own_tags(membership::tag_map tags) const;
   void add_tag(membership::tag_map& to, const char* name, std::string value) const;
   void bury_predecessors(instant now);
@@ -161,7 +162,7 @@ class group {
   std::string failure_;  // of the peer that was unlinked last, for the report of its death
   electorate electorate_;
   mutable hidden_members hidden_;  // caches what it has decoded
-  instant ticked_;
+  instant started_, ticked_;
   bool abstains_ = false;  // as announced
   bool returns_ = false;   // see `plan_return`
   pruning pruning_;

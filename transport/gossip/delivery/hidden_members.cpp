@@ -9,33 +9,42 @@
 
 namespace hearsay::gossip {
 
-std::vector<replica_id> hidden_members::find(const set_aside_deltas& waiting,
-                                             const membership::members& listed, instant since,
-                                             const wire::limits& limits) {
-  std::vector<const set_aside_delta*> counting;
-  std::uint64_t last = 0;
-  for (const set_aside_delta& each : waiting.all()) {
-    if (each.reason != obstacle::future || each.since < since) continue;
-    counting.push_back(&each);
-    last = std::max(last, each.number);
-  }
-  if (const std::pair now{counting.size(), last}; std::exchange(read_, now) != now) {
-    announced_ = {};
-    for (const set_aside_delta* const each : counting) {
-      for (const bytes& part : each->parts.encoded) try {
-          announced_.merge(wire::decode<membership::members>(part, limits));
-        } catch (const decode_error&) {  // the merge meets the same error in its time, and reports it
-        }
+void hidden_members::read(const set_aside_delta& delta, const wire::limits& limits) try {
+  for (const bytes& part : delta.parts.encoded) {
+    const auto some = wire::decode<membership::members>(part, limits);
+    announced_.merge(some);
+    for (const auto& [who, member] : some.all()) {
+      instant& last = arrived_.try_emplace(who, delta.since).first->second;
+      last = std::max(last, delta.since);
     }
   }
-  std::vector<replica_id> found;
+} catch (const decode_error&) {  // the merge meets the same error in its time, and reports it
+}
+
+std::vector<hidden_members::voter> hidden_members::find(const set_aside_deltas& waiting,
+                                                        const membership::members& listed,
+                                                        const wire::limits& limits) {
+  std::vector<const set_aside_delta*> early;
+  std::uint64_t last = 0;
+  for (const set_aside_delta& each : waiting.all()) {
+    if (each.reason != obstacle::future) continue;
+    early.push_back(&each);
+    last = std::max(last, each.number);
+  }
+  if (const std::pair present{early.size(), last}; std::exchange(read_, present) != present) {
+    announced_ = {};
+    arrived_.clear();
+    for (const set_aside_delta* const each : early) read(*each, limits);
+  }
+  std::vector<voter> found;
   if (announced_.all().empty()) return found;
   const auto names = listed.by_name();
   for (const auto& [name, latest] : announced_.by_name()) {
     const auto& [who, member] = *latest;
     // Without a name, the delta is only news about a member, and not its announcement.
     if (name.empty() || names.contains(name)) continue;
-    if (member.status != membership::status::left && membership::has_vote(member)) found.push_back(who);
+    if (member.status != membership::status::left && membership::has_vote(member))
+      found.push_back({who, member.incarnation, arrived_.at(who)});
   }
   return found;
 }

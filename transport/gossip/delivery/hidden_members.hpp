@@ -3,7 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <string>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -16,14 +16,22 @@ namespace hearsay::gossip {
 /// announcements are set aside.
 class hidden_members {
  public:
-  /// One process for each name that is not `listed`, and has not left. Deltas that were set aside before
-  /// `since` do not count, or a member that is gone would vote until its time comes.
-  std::vector<replica_id> find(const set_aside_deltas& waiting, const membership::members& listed,
-                               instant since, const wire::limits& limits);
+  struct voter {
+    replica_id id;
+    timestamp stamp;  ///< of its last announcement
+    instant arrived;  ///< when this process last set a delta about it aside
+  };
+
+  /// One process for each name that is not `listed`, and has not left.
+  std::vector<voter> find(const set_aside_deltas& waiting, const membership::members& listed,
+                          const wire::limits& limits);
 
  private:
-  membership::members announced_;               // the join of the deltas that count
-  std::pair<std::size_t, std::uint64_t> read_;  // how many these are, and the highest of their numbers
+  void read(const set_aside_delta& delta, const wire::limits& limits);
+
+  membership::members announced_;  // the join of the deltas that wait for their time
+  std::map<replica_id, instant> arrived_;
+  std::pair<std::size_t, std::uint64_t> read_;  // how many deltas these are, and the highest of their numbers
 };
 
 }  // namespace hearsay::gossip
