@@ -72,6 +72,26 @@ TEST_CASE_METHOD(backed_up, "a client keeps its copy until the deletion is on th
   }
 }
 
+TEST_CASE_METHOD(backed_up, "a server reports a saved deletion while it cannot save another change") {
+  delete_space();
+  server.disk.filled = true;
+  server.core->revoke("cleo", all.now);
+  server.serve();
+  device& bob = all.add_device({"bob"});
+  CHECK(all.run(1s, [&] { return bob.had(event_kind::space_deleted); }));
+}
+
+TEST_CASE_METHOD(backed_up, "a deletion or a move is not done until the store has confirmed it") {
+  server.disk.filled = true;
+  GENERATE(false, true) ? server.core->erase("list", all.now) : server.core->erase_moved("list", all.now);
+  server.serve();
+  all.run(1s);
+  CHECK(server.core->is_saving_removal("list"));
+  server.disk.filled = false;
+  all.run(1s);
+  CHECK_FALSE(server.core->is_saving_removal("list"));
+}
+
 TEST_CASE_METHOD(backed_up, "a tab that has dropped its copy exchanges nothing with another tab") {
   device& tab = joined();
   tab.link->set_online(false, all.now);

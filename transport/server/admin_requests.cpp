@@ -63,10 +63,14 @@ json list_changes(server_thread& server, const std::string& since, const std::st
 }
 
 json read_space(server_thread& server, const std::string& space) {
-  if (server.call([&](const spaces::server& of, auto) { return of.is_erased(space); }))
-    throw http_error(410, fmt::format("the space '{}' was deleted", space));
-  if (server.call([&](const spaces::server& of, auto) { return of.is_moved(space); }))
-    throw http_error(421, fmt::format("the space '{}' has moved: ask the server that has it now", space));
+  server.call([&](const spaces::server& of, auto) {
+    if (of.is_saving_removal(space))
+      throw http_error(
+          503, fmt::format("the removal of the space '{}' is not on the disk yet: ask again later", space));
+    if (of.is_erased(space)) throw http_error(410, fmt::format("the space '{}' was deleted", space));
+    if (of.is_moved(space))
+      throw http_error(421, fmt::format("the space '{}' has moved: ask the server that has it now", space));
+  });
   std::optional<space_reading> found = read_from_disk(server, space);
   if (!found) throw http_error(404, fmt::format("nobody has written to the space '{}'", space));
   return {{"name", space}, {"objects", std::move(found->objects)}, {"checksum", found->checksum}};

@@ -67,6 +67,8 @@ std::optional<refusal> channels::over_limit(const channel& which, const token_ch
 void channels::on_verdict(link at, channel& which, const token_checks::verdict& found, instant now) {
   std::optional<refusal> refused = found.refused;
   // The server reports a deletion only to clients with a valid token for that space.
+  if (!refused && with_.registry.is_saving(which.space))
+    refused = refusal("the server is saving a change of this space", reason::busy);
   if (!refused && with_.registry.is_erased(which.space)) refused = was_deleted();
   if (!refused && (with_.moved.contains(which.space) || with_.moved.is_held(which.space, now)))
     refused = has_moved();
@@ -136,12 +138,12 @@ void channels::close(link which, reason cause, std::string text, instant now) {
   }
   // The client drops its copy, which may have the only record of some writes. A crash must not undo the
   // deletion after that.
-  if (const auto found = all_.find(which); cause == reason::deleted && found != all_.end() &&
-                                           with_.disk.confirmed() < with_.table.last_pinned_write()) {
+  if (const auto found = all_.find(which);
+      cause == reason::deleted && found != all_.end() && with_.registry.is_saving(found->second.space)) {
     channel waiting{found->second.space};
     drop(which, now);
     all_.emplace(which, std::move(waiting));
-    deleted_.emplace(which, with_.table.last_pinned_write());
+    deleted_.insert(which);
     return;
   }
   drop(which, now);
@@ -149,12 +151,7 @@ void channels::close(link which, reason cause, std::string text, instant now) {
 }
 
 void channels::stored(instant now) {
-  for (auto next = deleted_.begin(); next != deleted_.end();) {
-    const auto [which, write] = *next++;
-    if (with_.disk.confirmed() < write) continue;
-    drop(which, now);
-    with_.out.send(which, end_of(which.channel, reason::deleted, was_deleted().what()));
-  }
+  for (const link each : std::exchange(deleted_, {})) close(each, reason::deleted, was_deleted().what(), now);
 }
 
 void channels::drop(link which, instant now) {

@@ -71,7 +71,7 @@ class channels {
   const needs with_;
   std::map<link, channel> all_;
   std::set<std::pair<instant, link>> expiries_;
-  std::map<link, std::uint64_t> deleted_;  // the channels that wait for this write of the store
+  std::set<link> deleted_;  // the channels that wait until the deletion of their space is saved
   std::map<std::string, std::set<link>> by_user_;
   std::map<std::string, std::size_t> created_;  // spaces, by their users, in the hour that ends at
   instant hour_ends_{0};

@@ -45,7 +45,7 @@ void moved_spaces::on_listed(const std::string& name, bool is_new) {
     all_.at(space).returns = true;  // another partner may be sending it
   } else if (contains(name)) {
     // Until the erasure is confirmed, the server would load the records that it is about to lose.
-    all_.at(name).returns = disk_.confirmed() >= all_.at(name).erased_with;
+    all_.at(name).returns = !is_saving(name);
   }
 }
 

@@ -24,6 +24,11 @@ class moved_spaces {
   /// True for such a space until a partner has listed it.
   bool stays_away(const std::string& space) const { return contains(space) && !all_.at(space).returns; }
 
+  /// True for such a space until the store has confirmed its erasure.
+  bool is_saving(const std::string& space) const {
+    return contains(space) && disk_.confirmed() < all_.at(space).erased_with;
+  }
+
   /// See `server::hold`.
   void hold(const std::string& space, instant now);
   bool is_held(const std::string& space, instant now) const {

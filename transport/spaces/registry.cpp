@@ -15,9 +15,19 @@ registry::registry(space_table& table, const server_options& options, instant no
 void registry::after_step(instant now) {
   registry_entries some = lists_.take_added();
   some.deleted.erase(space_name);
-  for (const std::string& each : some.deleted) table_.erase(each, was_deleted(), now);
+  for (const std::string& each : some.deleted) {
+    unsaved_.emplace(each, 0);
+    table_.erase(each, was_deleted(), now);
+  }
   for (const auto& [user, time] : some.revoked) noticed_.erase(user);
   if (!some.empty()) added.push_back(std::move(some));
+}
+
+void registry::stored(std::uint64_t confirmed) {
+  for (auto& [space, write] : unsaved_) {
+    if (write == 0) write = table_.last_pinned_write();
+  }
+  std::erase_if(unsaved_, [confirmed](const auto& each) { return each.second <= confirmed; });
 }
 
 void registry::check(const grant& allowed) const {

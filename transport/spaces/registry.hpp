@@ -31,6 +31,10 @@ class registry {
   void check(const grant& allowed) const;
   std::uint64_t erase(const std::string& space, instant now);
   bool is_erased(const std::string& space) const { return lists_.is_deleted(space); }
+  /// True until the store has confirmed the deletion of this space.
+  bool is_saving(const std::string& space) const { return unsaved_.contains(space); }
+  /// Notes how many writes the store has confirmed.
+  void stored(std::uint64_t confirmed);
   std::uint64_t revoke(const std::string& user, instant now);
 
   /// See `registry_lists`. `add` returns the same as `erase`.
@@ -50,6 +54,8 @@ class registry {
   mutable backend_clock backend_;
   // For revoked users whose time is in the future: when this server has first noticed that.
   mutable std::map<std::string, std::uint64_t> noticed_;
+  std::map<std::string, std::uint64_t>
+      unsaved_;  // deletions, with their writes; 0 until `stored` looks them up
   registry_lists lists_;
 };
 

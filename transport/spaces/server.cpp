@@ -190,6 +190,7 @@ void server::on_close(connection which, instant now) { parts_->drop(which, now);
 bool server::is_partner(connection which) const { return parts_->partners.has(which); }
 
 void server::stored(instant now) {
+  if (!parts_->stopping) parts_->registry.stored(parts_->disk.confirmed());
   parts_->table.stored(now);
   parts_->channels.stored(now);
 }
@@ -229,6 +230,10 @@ std::vector<std::uint64_t> server::followers_of(const std::string& space) const 
 }
 
 bool server::is_erased(const std::string& space) const { return parts_->registry.is_erased(space); }
+
+bool server::is_saving_removal(const std::string& space) const {
+  return parts_->registry.is_saving(space) || parts_->moved.is_saving(space);
+}
 
 void server::hold(const std::string& space, instant now) {
   check_name(space);

@@ -159,6 +159,8 @@ class server {
   std::uint64_t erase_moved(const std::string& space, instant now);
   /// Whether the clients of a space are sent on for that reason.
   bool is_moved(const std::string& space) const;
+  /// True while a crash could still undo `erase` or `erase_moved`.
+  bool is_saving_removal(const std::string& space) const;
   /// Ends the channels of a user on all servers, and refuses the tokens that were issued until now. Returns
   /// the same as `erase`.
   std::uint64_t revoke(const std::string& user, instant now);

@@ -5,6 +5,7 @@ import re
 import resource
 import shutil
 import socket
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
@@ -122,6 +123,17 @@ def test_status_and_metrics_show_a_missing_partner_and_a_full_disk(site):
     resource.prlimit(second.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
     node.sync(2, PATIENCE)
     assert second.value("list/1", "hits") == 1
+
+
+def test_a_space_does_not_count_as_deleted_until_that_is_on_the_disk(site):
+    server = site.server()
+    resource.prlimit(server.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
+    with ThreadPoolExecutor() as pool:
+        deletion = pool.submit(server.ask, "DELETE", "/spaces/list/1")
+        until(lambda: server.ask("GET", "/spaces/list/1")[0], 503)
+        resource.prlimit(server.process.pid, resource.RLIMIT_FSIZE, (resource.RLIM_INFINITY, resource.RLIM_INFINITY))
+        assert deletion.result()[0] == 200
+    assert server.ask("GET", "/spaces/list/1")[0] == 410
 
 
 def test_a_server_whose_folder_is_removed_ends(site):
