@@ -46,4 +46,32 @@ TEST_CASE_METHOD(copier, "a node names a postponed fold in place of its entries,
   CHECK(all.origins.offered() == entries{{fold.origin, 1}});
 }
 
+TEST_CASE("the data of an interrupted copy reach a node without open objects, also after a restart") {
+  using numbers = hearsay::or_set<int>;
+  members all(3, {.chunk_bytes = 256, .log_bytes = 0});
+  all.options.members.reset();  // their batches would give node 2 a reason to compare
+  for (std::size_t i = 0; i < all.size(); ++i) all.restart_with_data(i, all.options);
+  all.write(0, map, 1);  // with an unopened object, node 2 takes part in no audit
+  all.run_for(1min);
+  all.cut({1});
+  all.write(1, set, 1);
+  const auto fill = [](numbers& its, hearsay::replica& me) {
+    for (int each = 0; each < 5000; ++each) its.add(me, each);
+  };
+  all[1].update(all[1].open<numbers>("very large", all.now()), fill, all.now());
+  all.run_for(1min);
+  all.heal();
+  all.cut({2});
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return !all.read(0, set).empty(); }));
+  REQUIRE(all[0].versions() == all[2].versions());
+  all.crash(1);
+  all.run_for(1min);
+  all.restart_with_data(0, all.options);
+  REQUIRE(all.read(0, set) == token_set{1});
+  all.heal();
+  all.run_for(1min);
+  all.crash(0);
+  CHECK(all.read(2, set) == token_set{1});
+}
+
 }  // namespace confirmation_scenes::copy_gaps

@@ -70,6 +70,11 @@ void copy_intake::abandon() {
   folds_ = with_.origins.versions().folds();
 }
 
+void copy_intake::restore_leftovers(const std::vector<version_vector::entry>& saved) {
+  for (const auto& [origin, sequence] : saved) abandoned_.raise(origin, sequence);
+  folds_ = with_.origins.versions().folds();
+}
+
 void copy_intake::announce_leftovers(replica_id self, instant now) {
   if (abandoned_.entries().empty() || !with_.origins.ahead().empty()) return;
   const version_vector goal = std::exchange(abandoned_, {});

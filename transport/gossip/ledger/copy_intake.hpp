@@ -47,6 +47,13 @@ class copy_intake {
   /// Call it when a peer has the same version vector. If an abandoned copy has left data whose batches
   /// neither has, adds an origin that is in no log, so that all nodes compare their objects.
   void announce_leftovers(replica_id self, instant now);
+  /// The batches for which the data of abandoned copies stand. A checkpoint saves them with these data,
+  /// since the process may end before it has announced them.
+  std::vector<version_vector::entry> leftovers() const {
+    return {abandoned_.entries().begin(), abandoned_.entries().end()};
+  }
+  /// Continues with those of an earlier process.
+  void restore_leftovers(const std::vector<version_vector::entry>& saved);
 
  private:
   const needs with_;

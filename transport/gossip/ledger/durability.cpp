@@ -5,6 +5,8 @@
 #include <utility>
 #include <vector>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 
 void durability::publish(instant now) {
@@ -26,7 +28,9 @@ void durability::checkpoint(bool expects_peers, instant now) {
     for (const auto& [origin, sequence] : with_.versions.entries()) vector.push_back({origin, sequence});
     for (const auto& [origin, each] : with_.origins.all_folded())
       vector.push_back({origin, each.sequence, 1});
-    with_.recorder->begin(std::move(vector));
+    const bool announces = !role_rules(with_.options).has_only_attached_peers;
+    with_.recorder->begin(std::move(vector),
+                          announces ? with_.copied.leftovers() : std::vector<version_vector::entry>());
   }
   if (!with_.recorder->proceed([&](const auto& state) { return with_.own.sealed_turn(state, now); })) return;
 

@@ -14,6 +14,7 @@
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/ledger/copy_intake.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
@@ -40,6 +41,7 @@ class durability {
     own_writes& written;
     own_batches& own;
     const stamp_check& stamps;
+    const copy_intake& copied;
   };
 
   explicit durability(const needs& with) : with_(with) {}

@@ -95,7 +95,7 @@ struct ledger {
   gossip::retention retention{
       {options, events, identity, origins, objects, gaps, recorder, unbatched, ttls, flushes, tickets}};
   gossip::durability durability{
-      {options, events, identity, origins, versions, objects, gaps, recorder, written, own, stamps}};
+      {options, events, identity, origins, versions, objects, gaps, recorder, written, own, stamps, copied}};
 };
 
 }  // namespace hearsay::gossip

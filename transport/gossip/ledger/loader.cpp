@@ -229,6 +229,7 @@ loaded load(ledger& into, instant now, const std::function<replica_id()>& new_id
   into.written.origins = std::move(found.own_origins);
   for (const auto& [origin, sequence] : found.delivered) into.written.delivered.raise(origin, sequence);
   restore_checkpoint(into, found, now);
+  into.copied.restore_leftovers(found.leftovers);
   earlier_writes written = read_own_writes(into, found);
   restore_batches(into, found, now);
   const std::uint64_t deltas = into.postponed.last_number();

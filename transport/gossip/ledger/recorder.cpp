@@ -179,12 +179,14 @@ bool recorder::due() const {
          layout_.batch_bytes > std::max(limits_.checkpoint_bytes, layout_.object_bytes / 2);
 }
 
-void recorder::begin(std::vector<records::saved_version> vector) {
+void recorder::begin(std::vector<records::saved_version> vector,
+                     std::vector<version_vector::entry> leftovers) {
   assert(!run_ && "the running checkpoint would lose its list of changed objects");
   std::vector<records::saved_version> replaced = std::exchange(forgotten_, {});
   replaced.insert(replaced.end(), vector.begin(), vector.end());
   run_.emplace(checkpoint_run{std::move(vector),
                               std::move(replaced),
+                              std::move(leftovers),
                               layout_.next_fold,
                               copies_,
                               std::exchange(orphans_, {}),
@@ -241,6 +243,10 @@ void recorder::finish(timestamp last, timestamp accepted, bool expects_peers, co
       accepted > last || !unlisted.empty())
     changes.records.push_back(
         {records::key(records::kind::more_head), wire::encode(std::pair(accepted, unlisted))});
+  changes.erased.push_back(records::only(records::key(records::kind::leftovers)));
+  if (!run.leftovers.empty())
+    changes.records.push_back(
+        {records::key(records::kind::leftovers), wire::encode(run.leftovers, wire::limits::none())});
   if (!expects_peers || offline_bytes_ > limits_.log_bytes / 2) forget_offline();
   if (run.folds != 0)
     changes.erased.push_back(

@@ -111,8 +111,9 @@ class recorder {
   bool due() const;
   /// True while a checkpoint is under way.
   bool running() const { return run_.has_value(); }
-  /// Begins a checkpoint. The objects contain all batches in `vector`.
-  void begin(std::vector<records::saved_version> vector);
+  /// Begins a checkpoint. The objects contain all batches in `vector`, and some data of the
+  /// `copy_intake::leftovers`.
+  void begin(std::vector<records::saved_version> vector, std::vector<version_vector::entry> leftovers);
   /// Writes the next parts, unless the storage is still busy with the last ones. Returns true when only
   /// `finish` is left to do.
   bool proceed(const checkpoint::locker& lock);
@@ -145,7 +146,8 @@ class recorder {
   struct checkpoint_run {
     std::vector<records::saved_version> vector;
     std::vector<records::saved_version> replaced;  // the same with the forgotten origins
-    std::uint64_t folds;                           // the records below this number are replaced, too
+    std::vector<version_vector::entry> leftovers;
+    std::uint64_t folds;  // the records below this number are replaced, too
     std::uint64_t copies;
     std::vector<storage_write::range> orphans;
     checkpoint objects;

@@ -176,6 +176,9 @@ content read(const std::function<void(const storage::reader&)>& load) {
         case kind::completeness:
           found.completeness = decoded<completeness>(*value);
           break;
+        case kind::leftovers:
+          found.leftovers = decoded<std::vector<version_vector::entry>>(*value);
+          break;
         case kind::dropped:
           found.dropped = decoded<bool>(*value);
           break;

@@ -68,6 +68,7 @@ enum class kind : char {
   discards = 'h',
   tidying = 'i',
   completeness = 'j',
+  leftovers = 'k',
   // A sync server keeps a record of its own under 's'.
   times = 't',
   dropped = 'z'
@@ -249,6 +250,7 @@ struct content {
   std::map<object_key, history> histories;                 ///< of these objects
   std::vector<version_vector::entry> delivered;            ///< see `own_writes`
   std::uint64_t delivered_at = 0;                          ///< none of these batches is later
+  std::vector<version_vector::entry> leftovers;            ///< see `copy_intake::leftovers`
   std::vector<std::string> discards;                       ///< see `discards::restore`
   std::map<object_key, write_times> times;                 ///< see `late_erasures`
   saved_contacts contacts;                                 ///< see `recorder::save`
