@@ -68,16 +68,19 @@ TEST_CASE_METHOD(two_servers, "a client with a slow clock stays with the server 
   CHECK(ann.connection == connection);
 }
 
-TEST_CASE_METHOD(two_servers, "a client stays with a fast server while the other one is down") {
+TEST_CASE_METHOD(two_servers, "a client stays with a fast server while the other one is down or full") {
   server.clock_error = 3 * 3'600'000;
-  second.crash();
+  const bool is_down = GENERATE(false, true);
+  if (is_down) second.crash();
+  second.disk.filled = !is_down;
   device& ann = joined({.valid = 96h});
   all.run(2h);
   const auto connection = ann.connection;
   all.run(10min);
   CHECK(ann.connection == connection);
   CHECK(is_at(ann, server));
-  second.start();
+  if (is_down) second.start();
+  second.disk.filled = false;
   CHECK(all.run(61min, [&] { return is_at(ann, second); }));
 }
 

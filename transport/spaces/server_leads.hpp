@@ -34,9 +34,10 @@ class server_leads {
       return each.avoided_until <= now && each.lead < lead && lead - each.lead > tolerance;
     });
   }
-  /// At a server with the client's time, all earlier knowledge ends: it may be old when the client needs it.
+  /// At a server with the client's time, the client forgets all leads: they may be old when it needs them.
   void on_admitted(std::uint64_t lead) {
-    if (lead < tolerance / 2) std::ranges::fill(all_, record());
+    if (lead >= tolerance / 2) return;
+    for (record& each : all_) each.lead = 0;
   }
   void on_failure(std::size_t server, instant now) {
     record& of = all_.at(server);
