@@ -221,10 +221,25 @@ TEST_CASE("the first node is not alone beside a member whose clock was ahead at 
     all.cut({1});
     all.options.seeds.clear();
     all.restart_with_data(0, all.options);
+    CHECK_FALSE(all.sync(0, gossip::copy_count::majority));  // it may be about to connect
+    all.run_for(1min);
     check_alone(is_far_ahead);  // or it would have no majority after each restart, for as long as that lead
   }
+  SECTION("it has met the next process of the first node") {
+    all.options.seeds.clear();
+    all.restart_with_data(0, all.options);
+    all.run_for(5min);
+    all.cut({1});
+    check_alone(false);
+  }
   SECTION("it has left") {
+    if (GENERATE(false, true)) {
+      all.clock_of(1).offset = 0;
+      all.restart_with_data(1, all.options);
+      all.run_for(1min);
+    }
     REQUIRE(all.leave(1));
+    if (is_far_ahead) all.run_for(4h);
     check_alone(true, /*can_leave=*/true);
   }
 }

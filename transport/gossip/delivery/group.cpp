@@ -15,7 +15,8 @@ namespace hearsay::gossip {
 namespace {
 
 constexpr duration introduction = std::chrono::seconds(2);
-constexpr std::int64_t vanishing_timeouts = 20;  // in units of probe_timeout; see `electorate`
+constexpr duration return_time = std::chrono::minutes(1);  // for a hidden member to find a new process
+constexpr std::int64_t vanishing_timeouts = 20;            // in units of probe_timeout; see `electorate`
 constexpr auto first_watch = static_cast<std::uint8_t>(kind::ping);
 static_assert(first_watch + membership::kinds == static_cast<std::size_t>(kind::fragment));
 
@@ -179,10 +180,8 @@ std::vector<replica_id> group::hidden() const {
   const std::uint64_t soon =
       with_.identity.wall() + static_cast<std::uint64_t>(own_.forget_after / std::chrono::milliseconds(1));
   for (const auto& each : all_hidden()) {
-    const peer* const remote = with_.peers.find(each.id);
-    const bool answers = remote != nullptr && !remote->closed && remote->unanswered == 0;
-    if (answers || each.stamp.milliseconds() <= soon ||
-        each.arrived > std::max(started_, ticked_ - own_.forget_after))
+    if (ticked_ < started_ + return_time || each.stamp.milliseconds() <= soon ||
+        each.heard > std::max(started_, ticked_ - own_.forget_after))
       found.push_back(each.id);
   }
   return found;
@@ -319,6 +318,9 @@ peer* group::restore_peer(replica_id sender, instant now) {
 
 void group::tick(instant now) {
   ticked_ = now;
+  for (const auto& each : all_hidden()) {
+    if (const peer* const remote = with_.peers.find(each.id)) hidden_.on_heard(each.id, remote->last_heard);
+  }
   electorate_.tick(now);
   detector_.tick(known(), now);
   reunion_.tick(known(), with_.out, with_.options.endpoint, now);

@@ -13,10 +13,7 @@ void hidden_members::read(const set_aside_delta& delta, const wire::limits& limi
   for (const bytes& part : delta.parts.encoded) {
     const auto some = wire::decode<membership::members>(part, limits);
     announced_.merge(some);
-    for (const auto& [who, member] : some.all()) {
-      instant& last = arrived_.try_emplace(who, delta.since).first->second;
-      last = std::max(last, delta.since);
-    }
+    for (const auto& [who, member] : some.all()) all_[who].heard = std::max(all_[who].heard, delta.since);
   }
 } catch (const decode_error&) {  // the merge meets the same error in its time, and reports it
 }
@@ -33,18 +30,20 @@ std::vector<hidden_members::voter> hidden_members::find(const set_aside_deltas& 
   }
   if (const std::pair present{early.size(), last}; std::exchange(read_, present) != present) {
     announced_ = {};
-    arrived_.clear();
     for (const set_aside_delta* const each : early) read(*each, limits);
+    std::erase_if(all_, [this](const auto& each) { return announced_.find(each.first) == nullptr; });
   }
   std::vector<voter> found;
   if (announced_.all().empty()) return found;
   const auto names = listed.by_name();
   for (const auto& [name, latest] : announced_.by_name()) {
     const auto& [who, member] = *latest;
+    record& known = all_.at(who);
+    known.is_replaced |= names.contains(name);
     // Without a name, the delta is only news about a member, and not its announcement.
-    if (name.empty() || names.contains(name)) continue;
+    if (name.empty() || known.is_replaced) continue;
     if (member.status != membership::status::left && membership::has_vote(member))
-      found.push_back({who, member.incarnation, arrived_.at(who)});
+      found.push_back({who, member.incarnation, known.heard});
   }
   return found;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -19,18 +20,25 @@ class hidden_members {
   struct voter {
     replica_id id;
     timestamp stamp;  ///< of its last announcement
-    instant arrived;  ///< when this process last set a delta about it aside
+    instant heard;    ///< its last frame, or when this process last set a delta about it aside
   };
 
-  /// One process for each name that is not `listed`, and has not left.
+  /// One process for each name that has not left, and that no `listed` one has replaced.
   std::vector<voter> find(const set_aside_deltas& waiting, const membership::members& listed,
                           const wire::limits& limits);
+  /// Notes a frame of one of them.
+  void on_heard(replica_id who, instant when) { all_.at(who).heard = std::max(all_.at(who).heard, when); }
 
  private:
+  struct record {
+    instant heard = instant::min();
+    bool is_replaced = false;  // the list forgets its successor a day after that has left
+  };
+
   void read(const set_aside_delta& delta, const wire::limits& limits);
 
   membership::members announced_;  // the join of the deltas that wait for their time
-  std::map<replica_id, instant> arrived_;
+  std::map<replica_id, record> all_;
   std::pair<std::size_t, std::uint64_t> read_;  // how many deltas these are, and the highest of their numbers
 };
 
