@@ -250,6 +250,54 @@ TEST_CASE("a new cluster works although one of its seeds never starts") {
   CHECK(all.read(seeded::job, set) == token_set{0});
 }
 
+/// Node 0 has the only copy, and is down. Node 1 had begun to copy from it, and node 2 is new.
+struct interrupted : seeded {
+  static constexpr tokens::token count = 2'000;
+
+  interrupted() {
+    start_all();
+    for (tokens::token each = 1; each < count; ++each) write(0, confirmation_scenes::set, each);
+    REQUIRE(sync(0, 3));
+    crash(2);
+    set(0, 1, {.bytes_per_second = 1'000});
+    restart(1, options);
+    REQUIRE_FALSE(catches_up(1, 2s));
+    crash(0);
+    cut({0});
+    run_for(1min);  // the frames that are on their way are lost
+    heal();
+    set(0, 1, {});
+    if (GENERATE(false, true)) restart_with_data(1, options);
+    restart(2, options);
+  }
+};
+
+TEST_CASE("a node whose first copy is interrupted does not take its cluster for a new one") {
+  interrupted all;
+  all.start_job(GENERATE(false, true) ? all.options.seeds : std::vector{seeded::name(1)});
+  if (GENERATE(false, true)) all.refuse_connections();
+  CHECK_FALSE(all.catches_up(seeded::job, 5min));
+  for (const std::size_t i : {1U, 2U}) {
+    CHECK_FALSE(all[i].caught_up());
+    CHECK(all[i].status(all.now()).ready);
+  }
+  all.restart_with_data(0, all.options);
+  REQUIRE(all.catches_up(seeded::job, 1min));
+  CHECK(tokens::read(all[seeded::job], set, interrupted::count, all.now()).size() == interrupted::count);
+}
+
+TEST_CASE("a cluster goes on without the source of an interrupted copy once all seeds answer") {
+  interrupted all;
+  all.run_for(2min);
+  if (GENERATE(false, true)) {
+    all.restart(0, all.options);  // with a new disk
+  } else {
+    std::erase(all.options.seeds, seeded::name(0));
+    for (const std::size_t i : {1U, 2U}) all.restart_with_data(i, all.options);
+  }
+  for (const std::size_t i : {1U, 2U}) CHECK(all.catches_up(i, 1min));
+}
+
 TEST_CASE("a node has not caught up while its slow clock hides updates") {
   seeded all;
   all.start_all();

@@ -80,6 +80,7 @@ class cluster : public deployment {
   copies heirs_since(moment then, const process& of, bool also_memories) const;
   void export_at_new_node();
   void export_after_absence();
+  void interrupt_first_copy();
   void switch_off(process& at);
   void overwrite(process& at);
   void flood(process& at);

@@ -185,6 +185,31 @@ void cluster::export_after_absence() {
   settle();
 }
 
+// Two of three seeds get new disks, and the third goes down while one of them copies from it.
+void cluster::interrupt_first_copy() {
+  process &source = processes.front(), &copier = processes.at(1);
+  if (lasting_ != 3 || machine_of(source).size() != 1 || source.disk == 0) return;
+  constexpr std::size_t bytes = 60'000;
+  add_ballast(source, bytes);
+  settle();
+  note(source.name, "ends during a first copy");
+  for (process& each : processes) {
+    if (&each != &source) replace(each, each.lasting);
+  }
+  network.set({.bytes_per_second = bytes / 10});
+  start(copier);
+  run(3s);
+  kill(source);
+  isolate(source);  // or the frames that are on their way could finish the copy
+  network.set(links_);
+  if (draw.one_in(2)) start(copier);
+  start(processes.at(2));
+  process& asking = job(0);
+  start(asking);
+  require(!run(2min, [&] { return asking.node->caught_up(); }), "a job catches up without the data");
+  settle();
+}
+
 // Waits until the status says that nothing exists only at this node.
 void cluster::switch_off(process& at) {
   const moment call = judge.now();
@@ -212,6 +237,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (draw.one_in(8)) export_at_new_node();
   if (draw.one_in(8)) export_after_absence();
   if (draw.one_in(8)) run_with_fast_clock();
+  if (destroys && draw.one_in(8)) interrupt_first_copy();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {
     case 0:

@@ -54,6 +54,19 @@ const records::completeness* durability::lack() const {
   return noted && !noted->caught_up ? &*noted : nullptr;
 }
 
+void durability::note_first_copy(replica_id source) {
+  if (had_caught_up() || lacks_known_data()) return;
+  began_copy_ = true;
+  if (!with_.recorder) return;
+  with_.recorder->note({.had = {{source, 0}}});
+  with_.recorder->write_notes();
+}
+
+bool durability::lacks_known_data() const {
+  const records::completeness* const noted = lack();
+  return (began_copy_ && !caught_up_) || (noted != nullptr && !noted->had.empty());
+}
+
 void durability::note_lack() {
   if (!with_.recorder || with_.recorder->completeness() || !with_.versions.entries().empty()) return;
   with_.recorder->note(records::completeness());

@@ -61,6 +61,10 @@ class durability {
   bool had_caught_up() const;
   /// Until then, what is known about the data that the storage lacks. Otherwise null.
   const records::completeness* lack() const;
+  /// Notes that this node begins to copy from `source`. Has no effect if it has ever caught up.
+  void note_first_copy(replica_id source);
+  /// True after that call or after damage, also in a later process, until the node has caught up.
+  bool lacks_known_data() const;
   /// Notes that the empty storage of a server is about to get an incomplete copy.
   void note_lack();
   /// The sequence up to which this node will keep all batches of `origin`: on the disk, if it has one.
@@ -99,6 +103,7 @@ class durability {
   const needs with_;
   std::string storage_failure_;
   bool caught_up_ = false;
+  bool began_copy_ = false;
   instant next_delivered_{0};
 };
 

@@ -210,6 +210,7 @@ struct history {
 struct completeness {
   bool caught_up = false;
   /// After damage: with these batches, it has all again that it had. Empty if nobody knows them.
+  /// During the first copy of a node that is no server: its source, with the sequence 0.
   std::vector<version_vector::entry> had{};
 
   template <class Archive>

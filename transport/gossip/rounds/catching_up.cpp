@@ -62,6 +62,7 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
 source_facts catching_up::gather(instant now) const {
   source_facts is{.seeds = with_.seeds.census(now),
                   .once_caught_up = with_.durability.had_caught_up(),
+                  .lacks = with_.durability.lacks_known_data(),
                   .waited = now >= started_ + seed_patience};
   for (const auto& [endpoint, each] : with_.peers.all()) {
     const std::optional<standing> said = with_.standings.of(each);
@@ -87,6 +88,10 @@ void catching_up::choose(const source_facts& is, instant now) {
                 [this](const auto& each) { return std::ranges::count(verdict_.peers, each.first) == 0; });
   for (const replica_id who : verdict_.peers) {
     if (verdict_.founds || sources_.size() < most_sources) sources_.try_emplace(who);
+  }
+  // The vector of a source may come long after its hello, behind a part of the data.
+  for (const auto& [who, each] : sources_) {
+    if (!verdict_.founds && !with_.peers.find(who)->attached) with_.durability.note_first_copy(who);
   }
   std::size_t reached = 0;
   const peer* judge = nullptr;
@@ -181,7 +186,8 @@ void catching_up::tick(instant now) {
 
 // True if the node has all that it can get for now.
 bool catching_up::is_stuck() const {
-  return with_.joining.done() && (waits_for_time_ || (verdict_.founds && verdict_.settled));
+  return with_.joining.done() &&
+         (waits_for_time_ || verdict_.stranded || (verdict_.founds && verdict_.settled));
 }
 
 bool catching_up::expects_data(const object_table& objects) const {

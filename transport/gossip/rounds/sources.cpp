@@ -27,8 +27,10 @@ source_verdict judge_sources(const source_facts& is) {
   // that finds most of them missing has more likely lost its disk.
   const bool has_half = 2 * (is.seeds.answered + 1) >= is.seeds.listed + 1;
   const bool has_all = is.seeds.answered == is.seeds.listed && !is.seeds.silent;
-  source_verdict verdict{.settled = true,
-                         .may_found = is.once_caught_up || (has_half && (!is.seeds.silent || is.waited))};
+  // A node that knows of more data is no proof that the cluster is new. If all seeds answer, that data is
+  // gone.
+  const bool seems_new = has_half && (!is.seeds.silent || is.waited) && (!is.lacks || has_all);
+  source_verdict verdict{.settled = true, .may_found = is.once_caught_up || seems_new};
   // A seed that is gone must not block a restarted cluster for ever.
   if (!has_all)
     verdict.peers = those([](const other& each) { return each.said.once_caught_up && each.said.settled; });
@@ -37,6 +39,9 @@ source_verdict judge_sources(const source_facts& is) {
     verdict.settled = is.once_caught_up;
     return verdict;
   }
+
+  // It does not say that it is settled, so that a job waits, too, whose only seed it is.
+  if (is.lacks && !has_all) return {.stranded = true};
 
   verdict.founds = true;
   verdict.peers = those([](const other& each) { return each.seed; });
