@@ -373,4 +373,17 @@ TEST_CASE("a set of numbers takes less than 55 bytes of memory per element") {
   CHECK(x.metrics().bytes < 55 * 100'000);
 }
 
+TEST_CASE("a set that has only taken many removals from a large one can be changed and encoded") {
+  replica alice, bob;
+  number_set large;
+  for (std::uint64_t i = 0; i < 100; ++i) large.add(alice, i);
+  const causal_context alive = large.context();
+  for (std::uint64_t i = 100; i < 200; ++i) large.add(bob, i), large.remove(bob, i);
+  number_set removals = large.missing_from(alive);
+  CHECK_FALSE(removals.take_removals().is_bottom());
+  CHECK(wire::encode(removals) == wire::encode(number_set()));
+  removals.add(alice, 7);
+  CHECK(removals.size() == 1);
+}
+
 }  // namespace or_set_test

@@ -86,7 +86,7 @@ class keyed_slots {
   }
 
   std::size_t size() const noexcept { return many_ ? many_->entries.size() : one_ ? 1 : 0; }
-  bool empty() const noexcept { return !one_ && !many_; }
+  bool empty() const noexcept { return size() == 0; }
   /// Heap memory in bytes, without what the entries own.
   std::size_t heap() const noexcept {
     if (!many_) return 0;
@@ -176,7 +176,7 @@ class keyed_slots {
   /// Adds an entry for a key that `locate` has just not found. Strong exception guarantee. O(1).
   template <class... Content>
   slot_number add(spot missing, key_type&& key, Content&&... content) {
-    if (empty()) {
+    if (!one_ && !many_) {
       one_.emplace(std::move(key), std::forward<Content>(content)...);
       return 0;
     }
