@@ -325,7 +325,8 @@ void spaces::await_silence() {
     run(70s);
     return activity() == before;
   };
-  require(within(5min, all_sleep), "the spaces do not fall asleep");
+  // A new client can inherit the doubt of a server about ended entries, and asks for them for five minutes.
+  require(within(10min, all_sleep), "the spaces do not fall asleep");
 }
 
 void spaces::check_server(server& which, const std::string& space) {
