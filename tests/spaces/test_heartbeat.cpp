@@ -68,6 +68,17 @@ TEST_CASE_METHOD(two_servers, "a client with a slow clock stays with the server 
   CHECK(ann.connection == connection);
 }
 
+TEST_CASE_METHOD(two_servers, "an earlier outage of all servers keeps no client at a fast one") {
+  device& ann = joined({.valid = 96h});
+  for (server_machine* const each : {&server, &second}) each->crash();
+  all.run(5min);
+  for (server_machine* const each : {&server, &second}) each->start();
+  REQUIRE(all.run(2min, [&] { return is_at(ann, server) || is_at(ann, second); }));
+  const bool is_at_first = is_at(ann, server);
+  (is_at_first ? server : second).clock_error = 3 * 3'600'000;
+  CHECK(all.run(1min, [&] { return is_at(ann, is_at_first ? second : server); }));
+}
+
 TEST_CASE_METHOD(two_servers, "a client stays with a fast server while the other one is down or full") {
   server.clock_error = 3 * 3'600'000;
   const bool is_down = GENERATE(false, true);

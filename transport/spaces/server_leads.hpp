@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <utility>
 #include <vector>
 
 #include <hearsay/gossip/options.hpp>
@@ -19,8 +20,8 @@ class server_leads {
 
   /// Right clocks differ by less.
   static constexpr std::uint64_t tolerance = 60'000;
-  /// A client does not move to a server that has just failed. The pause doubles, since each attempt
-  /// interrupts its transfers.
+  /// A client does not move to a server that has just failed. The pause doubles with each move that
+  /// fails, since a move interrupts its transfers.
   static constexpr gossip::duration least_pause = std::chrono::seconds(10),
                                     most_pause = std::chrono::hours(1);
 
@@ -41,18 +42,23 @@ class server_leads {
   }
   void on_failure(std::size_t server, instant now) {
     record& of = all_.at(server);
+    if (now - most_pause > of.avoided_until) of.pause = {};
     of.pause =
-        now - most_pause > of.avoided_until ? least_pause : std::clamp(2 * of.pause, least_pause, most_pause);
+        std::clamp(std::exchange(of.follows_move, false) ? 2 * of.pause : of.pause, least_pause, most_pause);
     of.avoided_until = now + of.pause;
   }
   /// Takes a failure back: the client has left this server only for its lead.
-  void forgive(std::size_t server) { all_.at(server) = {.lead = all_.at(server).lead}; }
+  void forgive(std::size_t server) {
+    for (record& each : all_) each.follows_move = true;
+    all_.at(server) = {.lead = all_.at(server).lead};
+  }
 
  private:
   struct record {
     std::uint64_t lead = 0;  // until the client knows better
     gossip::duration pause{0};
     instant avoided_until = instant::min();
+    bool follows_move = false;  // the client has left another server since this one has last failed
   };
   std::vector<record> all_;
 };
