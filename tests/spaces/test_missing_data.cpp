@@ -84,6 +84,23 @@ TEST_CASE_METHOD(with_list, "a space may differ until the disk has it") {
   CHECK(second.core->stats().comparing != 0);
 }
 
+TEST_CASE_METHOD(one_server, "a space may differ until the disk has an update that a partner has pushed") {
+  server_machine& second = all.add_server();
+  second.follow(server);
+  all.run(5s);
+  second.disk_hangs = GENERATE(false, true);  // before the space exists
+  device& ann = joined();
+  ann.add("milk");
+  all.run(GENERATE(1ms, 500ms, 5000ms));
+  second.disk_hangs = true;
+  ann.add("eggs");
+  all.run(5s);
+  CHECK(second.core->stats().comparing != 0);
+  second.disk_hangs = false;
+  REQUIRE(all.run(5s, [&] { return second.core->stats().comparing == 0; }));
+  CHECK(second.stored_items("list") == strings{"eggs", "milk"});
+}
+
 TEST_CASE_METHOD(with_list, "a new follower admits nobody to a moved space whose mark is in a later page") {
   for (int i = 0; i < 1100; ++i) {
     const std::string name = fmt::format("b/{}", i);

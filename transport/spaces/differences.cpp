@@ -13,9 +13,11 @@ bool differences::compare(const fingerprint& resting) {
   return std::erase_if(partners_, is_equal) != 0 && partners_.empty();
 }
 
-bool differences::compare(const loaded_space& awake, std::uint64_t confirmed) {
+bool differences::compare(const loaded_space& awake, std::uint64_t confirmed, bool has_partners) {
   const gossip::engine& engine = awake.engine();
-  if (need_copy() || engine.lags()) awaited_write_ = unknown_write;
+  // A partner pushes small batches before its vector shows them.
+  const bool is_saving = has_partners && confirmed < awake.storage().last_write();
+  if (need_copy() || engine.lags() || is_saving) awaited_write_ = unknown_write;
   if (!exist() || !awake.is_settled()) return false;
   for (auto& [partner, each] : partners_) {
     // A partner at which the space rests answers no digest with the same hash.

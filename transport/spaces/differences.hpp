@@ -23,8 +23,8 @@ class differences {
   /// @name These return true if the store has just got the last of what the partners have reported.
   /// @{
   bool compare(const fingerprint& resting);
-  /// `confirmed` is that of the store.
-  bool compare(const loaded_space& awake, std::uint64_t confirmed);
+  /// `confirmed` is that of the store. If the server `has_partners`, any write may have come from them.
+  bool compare(const loaded_space& awake, std::uint64_t confirmed, bool has_partners);
   /// @}
 
   /// True while the space has to be awake, in order to copy from a partner.

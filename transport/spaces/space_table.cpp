@@ -254,7 +254,7 @@ void space_table::serve(entry& of, instant now) {
   if (std::exchange(of.accepts_damage, false)) live.engine().accept_damage(now);
   of.serve(now);
   note_damage(of.name(), live.engine().is_damaged());
-  if (of.differences.compare(live, with_.disk.confirmed())) note_copied(of.name());
+  if (of.differences.compare(live, with_.disk.confirmed(), !partners_.empty())) note_copied(of.name());
   count_differences(of);
   if (live.storage().is_writing()) writing_.insert(of.name());
   if (std::exchange(of.ranked_at, of.used_at()) != of.used_at())
