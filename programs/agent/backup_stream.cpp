@@ -2,7 +2,6 @@
 #include "backup_stream.hpp"
 
 #include <span>
-#include <stdexcept>
 #include <utility>
 
 namespace program {
@@ -20,8 +19,7 @@ void receive_pieces(const channel& from, const hearsay::detail::backup_sink& tak
   constexpr std::size_t longest = 1'000'000'000;  // SQLite stores nothing longer
   const auto next = [&] {
     auto message = from.receive(longest);
-    if (!message)
-      throw std::runtime_error("the other process has closed the connection before the end of the backup");
+    if (!message) throw no_agent("the other process has closed the connection before the end of the backup");
     return std::move(*message);
   };
   for (hearsay::bytes head; !(head = next()).empty();) {

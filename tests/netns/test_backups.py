@@ -194,6 +194,18 @@ def test_a_restore_whose_agent_dies_says_what_to_do():
     assert restore.wait(PATIENCE) == 3 and "run the restore again" in restore.stderr.read()
 
 
+def test_an_export_whose_agent_dies_writes_no_file():
+    alpha, beta = cluster("alpha", "beta")
+    alpha("put", "orders", "first", "paid", "--wait", "majority")
+    beta.process.send_signal(signal.SIGSTOP)  # the export waits for a majority
+    export = begin(alpha, "export", "backup")
+    opened = pathlib.Path(f"/proc/{export.pid}/fd")
+    until(lambda: any(os.path.realpath(each).startswith(os.getcwd()) for each in opened.iterdir()))
+    alpha.stop(signal.SIGKILL)
+    assert export.wait(PATIENCE) == 3 and "before the end of the backup" in export.stderr.read()
+    assert not list(pathlib.Path().glob("backup*"))
+
+
 def test_an_import_warns_if_it_cannot_keep_the_era():
     source = Host("source").start("--data-dir", "data")
     for name in ("orders", "prices"):
