@@ -232,6 +232,18 @@ TEST_CASE("the first node is not alone beside a member whose clock was ahead at 
     all.cut({1});
     check_alone(false);
   }
+  SECTION("an earlier process of it had the right time") {
+    const std::int64_t lead = std::exchange(all.clock_of(1).offset, 0);
+    all.restart_with_data(1, all.options);
+    all.run_for(1min);
+    if (GENERATE(false, true)) REQUIRE(all.leave(1));
+    all.clock_of(1).offset = lead;
+    all.restart_with_data(1, all.options);
+    all.run_for(is_far_ahead ? GENERATE(1h, 30h) : 10min);
+    all.cut({1});
+    all[0].lost(site::name(1), all.now());
+    check_alone(false);
+  }
   SECTION("it has left") {
     if (GENERATE(false, true)) {
       all.clock_of(1).offset = 0;

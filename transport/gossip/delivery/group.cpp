@@ -170,7 +170,8 @@ std::vector<replica_id> group::others() const {
 }
 
 std::vector<hidden_members::voter> group::all_hidden() const {
-  return hidden_.find(with_.objects.at(members_->key()).waiting, known(), with_.options.wire);
+  return hidden_.find(with_.objects.at(members_->key()).waiting, known(), with_.peers, with_.options.wire,
+                      ticked_);
 }
 
 // A member that is gone must not vote until its time comes, which can take years. A restart sets all its
@@ -318,9 +319,7 @@ peer* group::restore_peer(replica_id sender, instant now) {
 
 void group::tick(instant now) {
   ticked_ = now;
-  for (const auto& each : all_hidden()) {
-    if (const peer* const remote = with_.peers.find(each.id)) hidden_.on_heard(each.id, remote->last_heard);
-  }
+  all_hidden();  // notes their frames, which the table of peers may forget
   electorate_.tick(now);
   detector_.tick(known(), now);
   reunion_.tick(known(), with_.out, with_.options.endpoint, now);

@@ -13,14 +13,15 @@ void hidden_members::read(const set_aside_delta& delta, const wire::limits& limi
   for (const bytes& part : delta.parts.encoded) {
     const auto some = wire::decode<membership::members>(part, limits);
     announced_.merge(some);
-    for (const auto& [who, member] : some.all()) all_[who].heard = std::max(all_[who].heard, delta.since);
+    for (const auto& [who, member] : some.all())
+      all_[who].set_aside = std::max(all_[who].set_aside, delta.since);
   }
 } catch (const decode_error&) {  // the merge meets the same error in its time, and reports it
 }
 
 std::vector<hidden_members::voter> hidden_members::find(const set_aside_deltas& waiting,
-                                                        const membership::members& listed,
-                                                        const wire::limits& limits) {
+                                                        const membership::members& listed, peer_table& peers,
+                                                        const wire::limits& limits, instant now) {
   std::vector<const set_aside_delta*> early;
   std::uint64_t last = 0;
   for (const set_aside_delta& each : waiting.all()) {
@@ -39,11 +40,17 @@ std::vector<hidden_members::voter> hidden_members::find(const set_aside_deltas& 
   for (const auto& [name, latest] : announced_.by_name()) {
     const auto& [who, member] = *latest;
     record& known = all_.at(who);
-    known.is_replaced |= names.contains(name);
+    if (const peer* const remote = peers.find(who))
+      known.last_frame = std::max(known.last_frame, remote->last_heard);
+    if (const auto other = names.find(name); other != names.end()) {
+      if (!known.namesake || other->second->second.status == membership::status::alive) known.namesake = now;
+    }
+    // The stamps cannot tell a successor from a predecessor, but the later process is heard last.
+    const bool is_replaced = known.namesake && known.last_frame <= *known.namesake;
     // Without a name, the delta is only news about a member, and not its announcement.
-    if (name.empty() || known.is_replaced) continue;
+    if (name.empty() || is_replaced) continue;
     if (member.status != membership::status::left && membership::has_vote(member))
-      found.push_back({who, member.incarnation, known.heard});
+      found.push_back({who, member.incarnation, std::max(known.set_aside, known.last_frame)});
   }
   return found;
 }

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <utility>
 #include <vector>
 
 #include <hearsay/gossip/detail/ledger/set_aside.hpp>
+#include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/membership/members.hpp>
 
 namespace hearsay::gossip {
@@ -23,16 +24,17 @@ class hidden_members {
     instant heard;    ///< its last frame, or when this process last set a delta about it aside
   };
 
-  /// One process for each name that has not left, and that no `listed` one has replaced.
+  /// One process for each name that has not left, and that no `listed` one has replaced. Call it regularly.
   std::vector<voter> find(const set_aside_deltas& waiting, const membership::members& listed,
-                          const wire::limits& limits);
-  /// Notes a frame of one of them.
-  void on_heard(replica_id who, instant when) { all_.at(who).heard = std::max(all_.at(who).heard, when); }
+                          peer_table& peers, const wire::limits& limits, instant now);
 
  private:
   struct record {
-    instant heard = instant::min();
-    bool is_replaced = false;  // the list forgets its successor a day after that has left
+    instant set_aside = instant::min();
+    instant last_frame = instant::min();
+    // When the list first showed a process of its name, or last showed one alive. The list forgets that
+    // process a day after it has left.
+    std::optional<instant> namesake;
   };
 
   void read(const set_aside_delta& delta, const wire::limits& limits);
