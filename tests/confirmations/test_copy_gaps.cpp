@@ -46,6 +46,40 @@ TEST_CASE_METHOD(copier, "a node names a postponed fold in place of its entries,
   CHECK(all.origins.offered() == entries{{fold.origin, 1}});
 }
 
+TEST_CASE("a node hands over what it has copied from a source that has just died") {
+  using numbers = hearsay::or_set<int>;
+  members all(2, {.chunk_bytes = 256, .log_bytes = 0});
+  all.crash(0);
+  all.write(1, set, 1);
+  const auto fill = [](numbers& its, hearsay::replica& me) {
+    for (int each = 0; each < 5000; ++each) its.add(me, each);
+  };
+  all[1].update(all[1].open<numbers>("very large", all.now()), fill, all.now());
+  all.run_for(1min);
+  all.options.log_bytes = gossip::options().log_bytes;  // a new node then has no reason to compare objects
+  all.set(1, 0, {.latency_min = 1400ms, .latency_max = 1400ms});  // node 0 learns to wait long for an answer
+  all.restart(0, all.options);
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return !all.read(0, set).empty(); }));
+  all.crash(1);
+  all.cut({1});
+  all.run_for(2s);  // until no frame is on its way
+  all.heal();
+  all.set(1, 0, {});
+  all.restart(1, all.options);
+  all.run_for(GENERATE(0ms, 100ms, 6000ms));
+  SECTION("by leave") { REQUIRE(all.leave(0)); }
+  SECTION("before its status allows to switch it off") {
+    const auto is_shared = [&] {
+      all[0].begin_survey(all.now());
+      all.run_for(150ms);
+      return all[0].status(all.now()).objects_only_here == 0;
+    };
+    for (int attempts = 0; !is_shared(); ++attempts) REQUIRE(attempts < 400);
+    all.crash(0);
+  }
+  CHECK(all.read(1, set) == token_set{1});
+}
+
 TEST_CASE("the data of an interrupted copy reach a node without open objects, also after a restart") {
   using numbers = hearsay::or_set<int>;
   members all(3, {.chunk_bytes = 256, .log_bytes = 0});

@@ -29,12 +29,16 @@ delivery::wait delivery::begin(instant now) {
   return {.begun = now, .touches = with_.flushes.touches(), .repeats = with_.written.repeats};
 }
 
-delivery::last_wait delivery::begin_last(duration patience, duration limit, instant now) {
-  last_wait made{begin(now), {}, now, patience, now + limit};
+mark delivery::received() const {
+  mark all{};
   for (const auto& [origin, sequence] : with_.versions.entries())
-    made.relayed.batches.push_back({origin, with_.gaps.complete_up_to(origin, sequence)});
+    all.batches.push_back({origin, with_.gaps.complete_up_to(origin, sequence)});
+  return all;
+}
+
+delivery::last_wait delivery::begin_last(duration patience, duration limit, instant now) {
   with_.holders.forget_plans();
-  return made;
+  return {begin(now), received(), now, patience, now + limit};
 }
 
 // Returns false while the updates are in no batch yet.
@@ -252,6 +256,13 @@ bool delivery::is_last_member(instant now) {
   return disagreeing.empty();
 }
 
+// No mark names the data of a copy in progress. If their source is gone, this node has the only ones.
+bool delivery::doubts_source() const {
+  if (leave_->handed_over || !with_.copied.is_half_done()) return false;
+  const peer* const source = with_.peers.find(with_.comparison.partner());
+  return source == nullptr || source->last_heard < leave_->begun;
+}
+
 leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool last, instant now) const {
   const last_wait& my = *leave_;
   const duration probe = with_.options.members->probe_timeout;
@@ -267,7 +278,7 @@ leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool 
     if (holds || (way_to(who) != nullptr && with_.holders.of(who).silent_since > now - probe)) ++is.answering;
   }
   is.holding = holding.size();
-  is.relayed_kept = all_kept(my.relayed, holding);
+  is.relayed_kept = all_kept(my.relayed, holding) && !doubts_source();
   // Members that have been dead for long will hardly return within the timeout.
   is.deserted = now >= my.begun + 2 * probe && other_members().empty() && knows_members() &&
                 !with_.seeds.may_answer(true) && !with_.group->detector().recent_death(now);
@@ -284,6 +295,11 @@ void delivery::proceed_leave(instant now) {
   if (!knows_members() && members.others().empty() && with_.origins.beyond_vector()) progressed(now);
   my.over = my.deadline() <= now;
   if (my.over || !take_mark(my)) return;
+  if (!my.handed_over) {
+    with_.copied.announce_leftovers(with_.identity.id(), now);
+    if (std::exchange(my.announcements, with_.copied.announcements()) != with_.copied.announcements())
+      my.relayed = received();
+  }
   // Two members that leave together must not rely on each other, unless the whole cluster ends.
   std::vector<replica_id> heirs = other_members();
   const auto transient = [this](replica_id who) { return is_transient(who); };

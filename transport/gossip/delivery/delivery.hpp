@@ -19,6 +19,7 @@
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/comparison/comparison.hpp"
 #include "transport/gossip/delivery/group.hpp"
 #include "transport/gossip/delivery/holders.hpp"
 #include "transport/gossip/delivery/inquiries.hpp"
@@ -66,6 +67,8 @@ class delivery {
     gossip::inquiries& inquiries;
     const std::unique_ptr<gossip::group>& group;
     gossip::succession& succession;
+    copy_intake& copied;
+    const gossip::comparison& comparison;
   };
 
   /// Without a timeout, `stop` gives up after this time without progress, if the program's updates are at
@@ -144,6 +147,7 @@ class delivery {
     instant moved{0};        // the last progress
     duration patience{0};    // without progress
     instant limit{0};
+    std::uint64_t announcements = 0;  // of leftovers, which `relayed` includes
     bool handed_over = false;
     bool over = false;
     std::map<replica_id, version_vector> requested{};  // how far each peer has come with `relayed`
@@ -152,6 +156,8 @@ class delivery {
   };
 
   wait begin(instant now);
+  mark received() const;
+  bool doubts_source() const;
   last_wait begin_last(duration patience, duration limit, instant now);
   bool take_mark(wait& of);
   bool is_saved(const mark& updates) const;

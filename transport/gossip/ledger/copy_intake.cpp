@@ -92,6 +92,7 @@ void copy_intake::announce_leftovers(replica_id self, instant now) {
     return;
   if (with_.recorder) with_.recorder->skipped(stand_in, 0);
   with_.origins.skip_to(stand_in, 1, now);
+  ++announcements_;
 }
 
 }  // namespace hearsay::gossip

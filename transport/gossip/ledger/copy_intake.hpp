@@ -44,9 +44,14 @@ class copy_intake {
   void join(instant now);
   /// Ends `origins::look_ahead` without raising the vector.
   void abandon();
-  /// Call it when a peer has the same version vector. If an abandoned copy has left data whose batches
-  /// neither has, adds an origin that is in no log, so that all nodes compare their objects.
+  /// True while the objects have data of a copy in progress, which the version vector does not show.
+  bool is_half_done() const { return has_taken_ && !with_.origins.ahead().empty(); }
+  /// Call it when a peer has the same version vector, or this node leaves. If an abandoned copy has left data
+  /// whose batches this node lacks, adds an origin that is in no log, so that all nodes compare their
+  /// objects.
   void announce_leftovers(replica_id self, instant now);
+  /// How many such origins this process has added.
+  std::uint64_t announcements() const { return announcements_; }
   /// The batches for which the data of abandoned copies stand. A checkpoint saves them with these data,
   /// since the process may end before it has announced them.
   std::vector<version_vector::entry> leftovers() const {
@@ -57,7 +62,8 @@ class copy_intake {
 
  private:
   const needs with_;
-  bool has_taken_ = false;                    // something since the last `join` or `abandon`
+  bool has_taken_ = false;  // something since the last `join` or `abandon`
+  std::uint64_t announcements_ = 0;
   version_vector abandoned_;                  // the batches for which such data stand
   std::vector<version_vector::entry> folds_;  // of this node at that time
 };

@@ -208,7 +208,9 @@ void survey::on_vector(const peer& from, std::span<const version_vector::entry> 
   known.lacked_beyond_log = beyond_log;
   known.shown = now;
   known.lag = now - oldest;
-  if (!beyond_log) known.complete_until = std::min(oldest, with_.own.first_unconfirmed());
+  // Only its source is known to have what a copy in progress has brought.
+  const bool may_lack_copy = with_.copied.is_half_done() && with_.comparison.partner() != from.id;
+  if (!beyond_log && !may_lack_copy) known.complete_until = std::min(oldest, with_.own.first_unconfirmed());
 }
 
 }  // namespace hearsay::gossip

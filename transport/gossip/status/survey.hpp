@@ -12,6 +12,7 @@
 
 #include <hearsay/gossip/status.hpp>
 
+#include "transport/gossip/comparison/comparison.hpp"
 #include "transport/gossip/delivery/group.hpp"
 #include "transport/gossip/delivery/holders.hpp"
 #include "transport/gossip/rounds/catching_up.hpp"
@@ -41,6 +42,8 @@ class survey {
     gossip::rounds& rounds;
     const gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
+    const copy_intake& copied;
+    const gossip::comparison& comparison;
   };
 
   static constexpr std::size_t most_asked = 32;  ///< peers in one call of `ask`
