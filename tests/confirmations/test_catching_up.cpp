@@ -2,6 +2,7 @@
 //
 // With which peers a node catches up.
 #include "tests/confirmations/members.hpp"
+#include "transport/gossip/ledger/records.hpp"
 #include "transport/gossip/peers/seed_names.hpp"
 #include "transport/gossip/peers/standing.hpp"
 
@@ -250,31 +251,42 @@ TEST_CASE("a new cluster works although one of its seeds never starts") {
   CHECK(all.read(seeded::job, set) == token_set{0});
 }
 
-/// Node 0 has the only copy, and is down. Node 1 had begun to copy from it, and node 2 is new.
-struct interrupted : seeded {
+/// Node 0 has the only copy.
+struct first_copy : seeded {
   static constexpr tokens::token count = 2'000;
 
-  interrupted() {
+  first_copy() {
     start_all();
     for (tokens::token each = 1; each < count; ++each) write(0, confirmation_scenes::set, each);
     REQUIRE(sync(0, 3));
-    crash(2);
-    set(0, 1, {.bytes_per_second = 1'000});
-    restart(1, options);
-    REQUIRE_FALSE(catches_up(1, 2s));
+    for (const std::size_t i : {1U, 2U}) {
+      crash(i);
+      set(0, i, {.bytes_per_second = 1'000});
+    }
+  }
+  /// Ends node 0 while node 1 copies from it.
+  void interrupt() {
+    REQUIRE_FALSE(catches_up(1, 4s));
     crash(0);
     cut({0});
     run_for(1min);  // the frames that are on their way are lost
     heal();
-    set(0, 1, {});
-    if (GENERATE(false, true)) restart_with_data(1, options);
-    restart(2, options);
+    for (const std::size_t i : {1U, 2U}) set(0, i, {});
   }
 };
 
 TEST_CASE("a node whose first copy is interrupted does not take its cluster for a new one") {
-  interrupted all;
-  all.start_job(GENERATE(false, true) ? all.options.seeds : std::vector{seeded::name(1)});
+  first_copy all;
+  if (GENERATE(false, true)) {  // the source has not caught up since its start either
+    all.restart_with_data(0, all.options);
+    all.restart(2, all.options);
+  }
+  all.restart(1, all.options);
+  all.interrupt();
+  if (GENERATE(false, true)) all.restart_with_data(1, all.options);
+  all.restart(2, all.options);
+  const std::size_t only_seed = GENERATE(0U, 1U, 2U);
+  all.start_job(only_seed == 0 ? all.options.seeds : std::vector{seeded::name(only_seed)});
   if (GENERATE(false, true)) all.refuse_connections();
   CHECK_FALSE(all.catches_up(seeded::job, 5min));
   for (const std::size_t i : {1U, 2U}) {
@@ -283,19 +295,50 @@ TEST_CASE("a node whose first copy is interrupted does not take its cluster for 
   }
   all.restart_with_data(0, all.options);
   REQUIRE(all.catches_up(seeded::job, 1min));
-  CHECK(tokens::read(all[seeded::job], set, interrupted::count, all.now()).size() == interrupted::count);
+  CHECK(tokens::read(all[seeded::job], set, first_copy::count, all.now()).size() == first_copy::count);
+  all.run_for(1min);
+  CHECK_FALSE(all.disk_of(1).records().contains("l"));
 }
 
-TEST_CASE("a cluster goes on without the source of an interrupted copy once all seeds answer") {
-  interrupted all;
-  all.run_for(2min);
+TEST_CASE("an interrupted copy waits for its source although one host name stands for all seeds") {
+  first_copy all;
+  const std::vector<std::string> addresses = std::exchange(all.options.seeds, {});
+  const auto start = [&](std::size_t i) { all.restart(i, all.options).set_seed("db", addresses, all.now()); };
+  start(1);
+  all.interrupt();
+  start(2);
+  for (int seconds = 0; seconds < 120; ++seconds) {
+    all.refuse_connections();
+    REQUIRE_FALSE(all.catches_up(2, 1s));
+  }
+  for (const std::size_t i : {1U, 2U}) all[i].set_seed("db", {addresses[1], addresses[2]}, all.now());
+  CHECK(all.catches_up(2, 1min));
+}
+
+TEST_CASE("a cluster goes on if the source of an interrupted copy is replaced, or is no seed any more") {
+  first_copy all;
+  all.restart(1, all.options);
+  all.interrupt();
   if (GENERATE(false, true)) {
-    all.restart(0, all.options);  // with a new disk
+    all.restart(0, all.options);  // with a new disk, and node 2 never starts
   } else {
     std::erase(all.options.seeds, seeded::name(0));
-    for (const std::size_t i : {1U, 2U}) all.restart_with_data(i, all.options);
+    all.restart_with_data(1, all.options);
+    all.restart(2, all.options);
   }
-  for (const std::size_t i : {1U, 2U}) CHECK(all.catches_up(i, 1min));
+  CHECK(all.catches_up(1, 2min));
+}
+
+TEST_CASE("a new node remembers at most eight seeds with data") {
+  members all(10);
+  for (std::size_t i = 2; i < all.size(); ++i) all.options.seeds.push_back(members::name(i));
+  for (tokens::token each = 0; each < first_copy::count; ++each) all.write(0, set, each);
+  REQUIRE(all.sync(0, 10));
+  for (std::size_t i = 0; i < 10; ++i) all.set(i, 10, {.bytes_per_second = 500});
+  all.add(all.options);
+  REQUIRE_FALSE(all.run_until(all.now() + 4s, [&] { return all[10].caught_up(); }));
+  all.crash(10);
+  CHECK(gossip::records::read(all.disk_of(10)).sources.size() == 8);
 }
 
 TEST_CASE("a node has not caught up while its slow clock hides updates") {

@@ -182,6 +182,8 @@ struct hello {
   static constexpr std::uint64_t takes_updates = std::uint64_t{1} << 23;
   /// Beside `is_incomplete`: the clock of the sender is ahead of most others, and has ended entries too early.
   static constexpr std::uint64_t has_expired_early = std::uint64_t{1} << 24;
+  /// A further bit of that standing: the sender has seen a seed with the data, and has not copied it yet.
+  static constexpr std::uint64_t awaits_copy = std::uint64_t{1} << 25;
   /// The abilities of every engine of this version.
   static constexpr std::uint64_t of_engine =
       takes_fragments | answers_inquiries | handles_churn | takes_updates;

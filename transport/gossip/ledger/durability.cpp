@@ -41,6 +41,7 @@ void durability::checkpoint(bool expects_peers, instant now) {
 
 void durability::note_caught_up() {
   caught_up_ = true;
+  sources_.clear();
   if (with_.recorder) save_caught_up();
 }
 
@@ -54,17 +55,18 @@ const records::completeness* durability::lack() const {
   return noted && !noted->caught_up ? &*noted : nullptr;
 }
 
-void durability::note_first_copy(replica_id source) {
-  if (had_caught_up() || lacks_known_data()) return;
-  began_copy_ = true;
-  if (!with_.recorder) return;
-  with_.recorder->note({.had = {{source, 0}}});
-  with_.recorder->write_notes();
+void durability::note_sources(const seed_addresses& more) {
+  if (had_caught_up()) return;
+  const std::size_t before = sources_.size();
+  for (const auto& each : more) {
+    if (sources_.size() < most_sources) sources_.insert(each);
+  }
+  if (sources_.size() != before && with_.recorder) save_sources();
 }
 
-bool durability::lacks_known_data() const {
-  const records::completeness* const noted = lack();
-  return (began_copy_ && !caught_up_) || (noted != nullptr && !noted->had.empty());
+void durability::save_sources() {
+  with_.recorder->note(records::kind::sources, wire::encode(sources_, wire::limits::none()));
+  with_.recorder->write_notes();
 }
 
 void durability::note_lack() {
@@ -78,6 +80,7 @@ void durability::save_caught_up() {
   const bool is_saved = disk.completeness() && disk.completeness()->caught_up;
   if (!caught_up_ || is_saved || !disk.has_written(disk.copies())) return;
   disk.note({.caught_up = true});
+  disk.forget(records::kind::sources);
   disk.write_notes();
 }
 
@@ -125,6 +128,7 @@ void durability::save_again() {
   if (with_.identity.ban() == write_ban::deleted) with_.recorder->drop();
   if (!with_.written.origins.empty())
     with_.recorder->note(records::kind::own_origins, wire::encode(with_.written.origins));
+  if (!sources_.empty()) save_sources();
   if (contacts != saved_contacts()) with_.recorder->save(contacts);
   for (const auto& [key, entry] : with_.objects.all()) {
     with_.objects.changed(key);

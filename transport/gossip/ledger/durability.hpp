@@ -44,6 +44,8 @@ class durability {
     const copy_intake& copied;
   };
 
+  static constexpr std::size_t most_sources = 8;
+
   explicit durability(const needs& with) : with_(with) {}
 
   /// Publishes the batches of this node that the storage has confirmed.
@@ -61,10 +63,14 @@ class durability {
   bool had_caught_up() const;
   /// Until then, what is known about the data that the storage lacks. Otherwise null.
   const records::completeness* lack() const;
-  /// Notes that this node begins to copy from `source`. Has no effect if it has ever caught up.
-  void note_first_copy(replica_id source);
-  /// True after that call or after damage, also in a later process, until the node has caught up.
-  bool lacks_known_data() const;
+  /// The first `most_sources` seeds that were seen to have the data, also by earlier processes on this
+  /// storage. Empty once the node has caught up.
+  const seed_addresses& sources() const { return sources_; }
+  void note_sources(const seed_addresses& more);
+  /// Continues with those of an earlier process.
+  void restore_sources(const seed_addresses& saved) {
+    if (!had_caught_up()) sources_ = saved;
+  }
   /// Notes that the empty storage of a server is about to get an incomplete copy.
   void note_lack();
   /// The sequence up to which this node will keep all batches of `origin`: on the disk, if it has one.
@@ -99,11 +105,12 @@ class durability {
  private:
   void save_again();
   void save_caught_up();
+  void save_sources();
 
   const needs with_;
   std::string storage_failure_;
   bool caught_up_ = false;
-  bool began_copy_ = false;
+  seed_addresses sources_;
   instant next_delivered_{0};
 };
 

@@ -77,6 +77,8 @@ class recorder {
   void note_offline(replica_id origin, records::offline_process since);
   /// @}
 
+  /// Removes such a record with the next write.
+  void forget(records::kind which) { noted_.erased.push_back(records::only(records::key(which))); }
   /// Saves these facts without waiting for another write.
   void write_notes() { write({}); }
   /// Removes all records of `note_offline`.

@@ -179,6 +179,9 @@ content read(const std::function<void(const storage::reader&)>& load) {
         case kind::leftovers:
           found.leftovers = decoded<std::vector<version_vector::entry>>(*value);
           break;
+        case kind::sources:
+          found.sources = decoded<seed_addresses>(*value);
+          break;
         case kind::dropped:
           found.dropped = decoded<bool>(*value);
           break;

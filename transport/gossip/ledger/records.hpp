@@ -15,6 +15,8 @@
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/storage.hpp>
 
+#include "transport/gossip/ledger/seed_addresses.hpp"
+
 namespace hearsay::gossip {
 
 /// What a node saves about its contacts. Times are milliseconds since the Unix epoch.
@@ -69,6 +71,7 @@ enum class kind : char {
   tidying = 'i',
   completeness = 'j',
   leftovers = 'k',
+  sources = 'l',
   // A sync server keeps a record of its own under 's'.
   times = 't',
   dropped = 'z'
@@ -210,7 +213,6 @@ struct history {
 struct completeness {
   bool caught_up = false;
   /// After damage: with these batches, it has all again that it had. Empty if nobody knows them.
-  /// During the first copy of a node that is no server: its source, with the sequence 0.
   std::vector<version_vector::entry> had{};
 
   template <class Archive>
@@ -252,6 +254,7 @@ struct content {
   std::vector<version_vector::entry> delivered;            ///< see `own_writes`
   std::uint64_t delivered_at = 0;                          ///< none of these batches is later
   std::vector<version_vector::entry> leftovers;            ///< see `copy_intake::leftovers`
+  seed_addresses sources;                                  ///< see `durability::sources`
   std::vector<std::string> discards;                       ///< see `discards::restore`
   std::map<object_key, write_times> times;                 ///< see `late_erasures`
   saved_contacts contacts;                                 ///< see `recorder::save`

@@ -13,6 +13,12 @@ namespace {
 
 constexpr duration silence_report_pause = std::chrono::minutes(1);
 
+// While a secret is being changed, an address has one endpoint for each key.
+std::string_view address_of(std::string_view endpoint) {
+  constexpr std::string_view scheme = "tcp://";
+  return endpoint.starts_with(scheme) ? endpoint.substr(0, endpoint.find('/', scheme.size())) : endpoint;
+}
+
 }  // namespace
 
 void seed_list::set(const std::string& seed, std::vector<std::string> endpoints, instant now) {
@@ -163,11 +169,6 @@ seed_census seed_list::census(instant now) const {
 }
 
 void seed_list::count(const entry& seed, seed_census& into, instant now) const {
-  // While a secret is being changed, an address has one endpoint for each key.
-  const auto address_of = [](std::string_view endpoint) {
-    constexpr std::string_view scheme = "tcp://";
-    return endpoint.starts_with(scheme) ? endpoint.substr(0, endpoint.find('/', scheme.size())) : endpoint;
-  };
   std::set<std::string_view> answering, silent;
   bool listed = !seed.failure.empty();
   for (const std::string& each : seed.endpoints) {
@@ -188,6 +189,27 @@ void seed_list::count(const entry& seed, seed_census& into, instant now) const {
   into.listed += listed ? 1 : 0;
   into.answered += answering.empty() ? 0 : 1;
   into.silent |= !std::ranges::includes(answering, silent);
+}
+
+seed_addresses seed_list::with_data() const {
+  seed_addresses found;
+  for (const auto& [endpoint, seed] : seeds_at_) {
+    const peer* const node = node_at(endpoint);
+    if (node == nullptr || seed.starts_with(sibling_seed)) continue;
+    const std::optional<standing> said = with_.standings.of(*node);
+    if (said && (said->caught_up || said->once_caught_up)) found.emplace(seed, address_of(endpoint));
+  }
+  return found;
+}
+
+bool seed_list::is_down(const seed_addresses::value_type& where, instant now) const {
+  const auto seed = seeds_.find(where.first);
+  if (seed == seeds_.end()) return false;
+  entry there = seed->second;
+  std::erase_if(there.endpoints, [&](const std::string& each) { return address_of(each) != where.second; });
+  seed_census found;
+  count(there.endpoints.empty() ? seed->second : there, found, now);
+  return found.answered < found.listed;
 }
 
 bool seed_list::may_answer(bool patient) const {

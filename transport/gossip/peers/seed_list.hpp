@@ -13,6 +13,7 @@
 #include <hearsay/gossip/event.hpp>
 #include <hearsay/gossip/options.hpp>
 
+#include "transport/gossip/ledger/seed_addresses.hpp"
 #include "transport/gossip/peers/seed_names.hpp"
 #include "transport/gossip/peers/standings.hpp"
 #include "transport/gossip/roles/rules.hpp"
@@ -85,6 +86,11 @@ class seed_list {
   bool leads_to_disk() const { return leads_to_disk_; }
   /// O(endpoints).
   seed_census census(instant now) const;
+  /// Where a node has said that it has the data of its cluster.
+  seed_addresses with_data() const;
+  /// True if the program still names this seed, and no process answers at that address. If the seed no longer
+  /// stands for it, any other address will do.
+  bool is_down(const seed_addresses::value_type& where, instant now) const;
   /// True if a seed that has not answered is likely to: within a second, or if `patient`, at all.
   bool may_answer(bool patient = false) const;
   /// The silent seeds, each with what was tried and what to check.

@@ -21,12 +21,13 @@ struct standing {
   bool seed_has_disk = false;
   bool holds_back = false;  ///< updates of the program wait there for their time
   bool is_member = false;
+  bool awaits_copy = false;  ///< it is new, is not settled, and has seen a seed with the data
 
   bool operator==(const standing&) const = default;
 
   /// As the bits of `hello::abilities`.
   std::uint64_t bits() const {
-    std::uint64_t all = 0;
+    std::uint64_t all = awaits_copy ? hello::awaits_copy : 0;
     for (unsigned place = hello::standing_shift; const auto each : fields())
       all |= std::uint64_t{this->*each} << place++;
     return all;
@@ -37,7 +38,7 @@ struct standing {
 
   /// Reads the result of `bits`. An older node counts as caught up, as it always has.
   static standing in(std::uint64_t bits) {
-    standing found;
+    standing found{.awaits_copy = (bits & hello::awaits_copy) != 0};
     for (unsigned place = hello::standing_shift; const auto each : fields())
       found.*each = (bits >> place++ & 1) != 0;
     return found.told ? found : standing{.caught_up = true};

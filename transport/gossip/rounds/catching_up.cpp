@@ -60,9 +60,12 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
 }
 
 source_facts catching_up::gather(instant now) const {
+  const seed_addresses& known = with_.durability.sources();
+  const auto is_down = [&](const auto& each) { return with_.seeds.is_down(each, now); };
   source_facts is{.seeds = with_.seeds.census(now),
                   .once_caught_up = with_.durability.had_caught_up(),
-                  .lacks = with_.durability.lacks_known_data(),
+                  .knows_source = !known.empty(),
+                  .misses_source = std::ranges::any_of(known, is_down),
                   .waited = now >= started_ + seed_patience};
   for (const auto& [endpoint, each] : with_.peers.all()) {
     const std::optional<standing> said = with_.standings.of(each);
@@ -88,10 +91,6 @@ void catching_up::choose(const source_facts& is, instant now) {
                 [this](const auto& each) { return std::ranges::count(verdict_.peers, each.first) == 0; });
   for (const replica_id who : verdict_.peers) {
     if (verdict_.founds || sources_.size() < most_sources) sources_.try_emplace(who);
-  }
-  // The vector of a source may come long after its hello, behind a part of the data.
-  for (const auto& [who, each] : sources_) {
-    if (!verdict_.founds && !with_.peers.find(who)->attached) with_.durability.note_first_copy(who);
   }
   std::size_t reached = 0;
   const peer* judge = nullptr;
@@ -164,6 +163,7 @@ void catching_up::tick(instant now) {
     const auto crowd = static_cast<std::int64_t>(with_.peers.all().size() / 16);
     next_look_ = now + crowd * std::chrono::milliseconds(4);
     outdated_ = false;
+    with_.durability.note_sources(with_.seeds.with_data());
     const source_facts is = gather(now);
     choose(is, now);
     if (!vouches_) ask(is, now);
@@ -181,7 +181,8 @@ void catching_up::tick(instant now) {
                             .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
                             .seed_has_disk = !has_disk && with_.seeds.has_disk(),
                             .holds_back = holds_back(),
-                            .is_member = static_cast<bool>(with_.options.members)});
+                            .is_member = static_cast<bool>(with_.options.members),
+                            .awaits_copy = !verdict_.settled && !with_.durability.sources().empty()});
 }
 
 // True if the node has all that it can get for now.

@@ -26,11 +26,13 @@ source_verdict judge_sources(const source_facts& is) {
   // A seed that never starts looks like one that is down. Most seeds of a new cluster do start, and a node
   // that finds most of them missing has more likely lost its disk.
   const bool has_half = 2 * (is.seeds.answered + 1) >= is.seeds.listed + 1;
-  const bool has_all = is.seeds.answered == is.seeds.listed && !is.seeds.silent;
-  // A node that knows of more data is no proof that the cluster is new. If all seeds answer, that data is
-  // gone.
-  const bool seems_new = has_half && (!is.seeds.silent || is.waited) && (!is.lacks || has_all);
-  source_verdict verdict{.settled = true, .may_found = is.once_caught_up || seems_new};
+  const bool has_all = is.seeds.answered == is.seeds.listed && !is.seeds.silent && !is.misses_source;
+  // A node that knows a source itself does not wait for others that do, or they would wait for each other.
+  const auto knows_more = [](const other& each) { return each.seed && each.said.awaits_copy; };
+  const bool seems_new = is.knows_source ? !is.misses_source : those(knows_more).empty();
+  source_verdict verdict{
+      .settled = true,
+      .may_found = is.once_caught_up || (seems_new && has_half && (!is.seeds.silent || is.waited))};
   // A seed that is gone must not block a restarted cluster for ever.
   if (!has_all)
     verdict.peers = those([](const other& each) { return each.said.once_caught_up && each.said.settled; });
@@ -40,8 +42,8 @@ source_verdict judge_sources(const source_facts& is) {
     return verdict;
   }
 
-  // It does not say that it is settled, so that a job waits, too, whose only seed it is.
-  if (is.lacks && !has_all) return {.stranded = true};
+  // It is not settled, so that a job waits, too, whose only seed it is.
+  if (!seems_new && !is.once_caught_up) return {.stranded = true};
 
   verdict.founds = true;
   verdict.peers = those([](const other& each) { return each.seed; });

@@ -22,7 +22,8 @@ struct source_facts {
   seed_census seeds{};
   std::vector<other> others{};
   bool once_caught_up = false;  ///< see `standing`
-  bool lacks = false;           ///< see `durability::lacks_known_data`
+  bool knows_source = false;    ///< see `durability::sources`
+  bool misses_source = false;   ///< one of them is down
   bool waited = false;          ///< this node has given its silent seeds enough time
 };
 
@@ -34,7 +35,7 @@ struct source_verdict {
   bool settled = false;             ///< see `standing`; if it `founds`, only once it has the data
   /// It has no reason to believe that a cluster runs without it, so its data may be the start of one.
   bool may_found = false;
-  bool stranded = false;  ///< the data that it lacks can only be at a seed that does not answer
+  bool stranded = false;  ///< it waits for a seed that has the data, and does not answer
 };
 
 source_verdict judge_sources(const source_facts& is);
