@@ -242,6 +242,10 @@ TEST_CASE("the first node is not alone beside a member whose clock was ahead at 
     all.run_for(is_far_ahead ? GENERATE(1h, 30h) : 10min);
     all.cut({1});
     all[0].lost(site::name(1), all.now());
+    if (!is_far_ahead && GENERATE(false, true)) {
+      all.options.seeds.clear();
+      all.restart_with_data(0, all.options);
+    }
     check_alone(false);
   }
   SECTION("it has left") {

@@ -42,11 +42,11 @@ std::vector<hidden_members::voter> hidden_members::find(const set_aside_deltas& 
     record& known = all_.at(who);
     if (const peer* const remote = peers.find(who))
       known.last_frame = std::max(known.last_frame, remote->last_heard);
-    if (const auto other = names.find(name); other != names.end()) {
-      if (!known.namesake || other->second->second.status == membership::status::alive) known.namesake = now;
-    }
+    const auto other = names.find(name);
+    if (other != names.end() && other->second->second.status == membership::status::alive)
+      known.namesake = now;
     // The stamps cannot tell a successor from a predecessor, but the later process is heard last.
-    const bool is_replaced = known.namesake && known.last_frame <= *known.namesake;
+    const bool is_replaced = known.last_frame < known.namesake;
     // Without a name, the delta is only news about a member, and not its announcement.
     if (name.empty() || is_replaced) continue;
     if (member.status != membership::status::left && membership::has_vote(member))

@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <utility>
 #include <vector>
 
@@ -32,9 +31,7 @@ class hidden_members {
   struct record {
     instant set_aside = instant::min();
     instant last_frame = instant::min();
-    // When the list first showed a process of its name, or last showed one alive. The list forgets that
-    // process a day after it has left.
-    std::optional<instant> namesake;
+    instant namesake = instant::min();  // when the list last showed a live process of its name
   };
 
   void read(const set_aside_delta& delta, const wire::limits& limits);
