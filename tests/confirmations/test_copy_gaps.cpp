@@ -46,37 +46,75 @@ TEST_CASE_METHOD(copier, "a node names a postponed fold in place of its entries,
   CHECK(all.origins.offered() == entries{{fold.origin, 1}});
 }
 
+/// Node 1 has written much, and no log has it.
+struct much_written : members {
+  explicit much_written(std::size_t count) : members(count, {.chunk_bytes = 256, .log_bytes = 0}) {
+    using numbers = hearsay::or_set<int>;
+    write(1, confirmation_scenes::set, 1);
+    const auto fill = [](numbers& its, hearsay::replica& me) {
+      for (int each = 0; each < 5000; ++each) its.add(me, each);
+    };
+    (*this)[1].update((*this)[1].open<numbers>("very large", now()), fill, now());
+    run_for(1min);
+    options.log_bytes = gossip::options().log_bytes;  // a new node then has no reason to compare objects
+  }
+  void await_first_object(std::size_t i) {
+    REQUIRE(run_until(now() + 1min, [&] { return !read(i, confirmation_scenes::set).empty(); }));
+  }
+};
+
+/// Node 0 has a new disk, and has begun to copy over a slow link.
+struct half_copied : much_written {
+  half_copied() : much_written(2) {
+    set(1, 0, {.latency_min = 1400ms, .latency_max = 1400ms});  // node 0 learns to wait long for an answer
+    restart(0, options);
+    await_first_object(0);
+  }
+};
+
 TEST_CASE("a node hands over what it has copied from a source that has just died") {
-  using numbers = hearsay::or_set<int>;
-  members all(2, {.chunk_bytes = 256, .log_bytes = 0});
-  all.crash(0);
-  all.write(1, set, 1);
-  const auto fill = [](numbers& its, hearsay::replica& me) {
-    for (int each = 0; each < 5000; ++each) its.add(me, each);
-  };
-  all[1].update(all[1].open<numbers>("very large", all.now()), fill, all.now());
-  all.run_for(1min);
-  all.options.log_bytes = gossip::options().log_bytes;  // a new node then has no reason to compare objects
-  all.set(1, 0, {.latency_min = 1400ms, .latency_max = 1400ms});  // node 0 learns to wait long for an answer
-  all.restart(0, all.options);
-  REQUIRE(all.run_until(all.now() + 1min, [&] { return !all.read(0, set).empty(); }));
-  all.crash(1);
-  all.cut({1});
-  all.run_for(2s);  // until no frame is on its way
-  all.heal();
+  half_copied all;
   all.set(1, 0, {});
   all.restart(1, all.options);
-  all.run_for(GENERATE(0ms, 100ms, 6000ms));
-  SECTION("by leave") { REQUIRE(all.leave(0)); }
-  SECTION("before its status allows to switch it off") {
-    const auto is_shared = [&] {
-      all[0].begin_survey(all.now());
-      all.run_for(150ms);
-      return all[0].status(all.now()).objects_only_here == 0;
-    };
-    for (int attempts = 0; !is_shared(); ++attempts) REQUIRE(attempts < 400);
-    all.crash(0);
-  }
+  all.run_for(GENERATE(0ms, 1500ms, 2100ms, 8000ms));
+  REQUIRE(all.leave(0));
+  CHECK(all.read(1, set) == token_set{1});
+}
+
+TEST_CASE("a job does not wait for the dead source of its copy if another member has everything") {
+  much_written all(3);
+  constexpr std::size_t job = 3;
+  all.add(gossip::options());
+  std::array<std::size_t, job + 1> sent{};
+  all.on_frame = [&](std::size_t from, std::size_t to, const hearsay::bytes& frame) {
+    sent.at(from) += to == job ? frame.size() : 0;
+  };
+  for (std::size_t i = 0; i < job; ++i) all.set(i, job, {.latency_min = 200ms, .latency_max = 200ms});
+  all.restart_without_disk(job, all.options);
+  all.await_first_object(job);
+  all.run_for(3s);
+  REQUIRE(all[job].transferring());
+  all.write(job, map, 2);
+  all.crash(static_cast<std::size_t>(std::ranges::max_element(sent) - sent.begin()));
+  all.run_for(1500ms);
+  const gossip::instant called = all.now();
+  CHECK(all.leave(job));
+  CHECK(all.now() - called < 2s);
+}
+
+TEST_CASE("the status counts what a node has copied from a source that has just died") {
+  half_copied all;
+  all.crash(1);
+  all.run_for(2s);  // until no frame is on its way
+  all.set(1, 0, {});
+  all.restart(1, all.options);
+  const auto is_shared = [&] {
+    all[0].begin_survey(all.now());
+    all.run_for(150ms);
+    return all[0].status(all.now()).objects_only_here == 0;
+  };
+  for (int attempts = 0; !is_shared(); ++attempts) REQUIRE(attempts < 400);
+  all.crash(0);
   CHECK(all.read(1, set) == token_set{1});
 }
 

@@ -256,11 +256,28 @@ bool delivery::is_last_member(instant now) {
   return disagreeing.empty();
 }
 
-// No mark names the data of a copy in progress. If their source is gone, this node has the only ones.
-bool delivery::doubts_source() const {
-  if (leave_->handed_over || !with_.copied.is_half_done()) return false;
+// The version vector does not name the data of a copy in progress. If their source has died, this node may
+// have the only ones.
+void delivery::include_copy(last_wait& my, instant now) {
+  with_.copied.announce_leftovers(with_.identity.id(), now);
+  const std::pair present{with_.copied.is_half_done(), with_.copied.announcements()};
+  if (std::exchange(my.copy, present) == present) return;
+  my.relayed = received();
+  if (!with_.copied.is_half_done()) return;
+  version_vector all;
+  for (const auto& [origin, sequence] : my.relayed.batches) all.raise(origin, sequence);
+  for (const auto& [origin, sequence] : with_.origins.ahead()) all.raise(origin, sequence);
+  my.relayed.batches.assign(all.entries().begin(), all.entries().end());
+}
+
+// The retries of a comparison can outlast `leave_timeout`.
+void delivery::end_silent_copy(instant now) {
   const peer* const source = with_.peers.find(with_.comparison.partner());
-  return source == nullptr || source->last_heard < leave_->begun;
+  const duration patience = 2 * with_.options.members->probe_timeout;
+  if (!with_.copied.is_half_done() || (source != nullptr && now < source->last_heard + patience)) return;
+  with_.comparison.leave(with_.comparison.partner());
+  include_copy(*leave_, now);
+  progressed(now);
 }
 
 leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool last, instant now) const {
@@ -278,7 +295,7 @@ leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool 
     if (holds || (way_to(who) != nullptr && with_.holders.of(who).silent_since > now - probe)) ++is.answering;
   }
   is.holding = holding.size();
-  is.relayed_kept = all_kept(my.relayed, holding) && !doubts_source();
+  is.relayed_kept = all_kept(my.relayed, holding);
   // Members that have been dead for long will hardly return within the timeout.
   is.deserted = now >= my.begun + 2 * probe && other_members().empty() && knows_members() &&
                 !with_.seeds.may_answer(true) && !with_.group->detector().recent_death(now);
@@ -295,11 +312,7 @@ void delivery::proceed_leave(instant now) {
   if (!knows_members() && members.others().empty() && with_.origins.beyond_vector()) progressed(now);
   my.over = my.deadline() <= now;
   if (my.over || !take_mark(my)) return;
-  if (!my.handed_over) {
-    with_.copied.announce_leftovers(with_.identity.id(), now);
-    if (std::exchange(my.announcements, with_.copied.announcements()) != with_.copied.announcements())
-      my.relayed = received();
-  }
+  if (!my.handed_over) include_copy(my, now);
   // Two members that leave together must not rely on each other, unless the whole cluster ends.
   std::vector<replica_id> heirs = other_members();
   const auto transient = [this](replica_id who) { return is_transient(who); };
@@ -314,6 +327,7 @@ void delivery::proceed_leave(instant now) {
   }
   if (last && with_.standings.own().abstains) std::erase_if(heirs, transient);
   const leave_facts is = facts_of_leave(heirs, last, now);
+  if (is.holding != 0 && !is.relayed_kept) end_silent_copy(now);
   const auto [step, needed] = judge_leave(is);
   my.over = step == leave_step::give_up || step == leave_step::end;
   if (step == leave_step::give_up) return;

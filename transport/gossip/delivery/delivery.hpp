@@ -68,7 +68,7 @@ class delivery {
     const std::unique_ptr<gossip::group>& group;
     gossip::succession& succession;
     copy_intake& copied;
-    const gossip::comparison& comparison;
+    gossip::comparison& comparison;
   };
 
   /// Without a timeout, `stop` gives up after this time without progress, if the program's updates are at
@@ -147,7 +147,7 @@ class delivery {
     instant moved{0};        // the last progress
     duration patience{0};    // without progress
     instant limit{0};
-    std::uint64_t announcements = 0;  // of leftovers, which `relayed` includes
+    std::pair<bool, std::uint64_t> copy{};  // what `relayed` includes; see `include_copy`
     bool handed_over = false;
     bool over = false;
     std::map<replica_id, version_vector> requested{};  // how far each peer has come with `relayed`
@@ -157,7 +157,8 @@ class delivery {
 
   wait begin(instant now);
   mark received() const;
-  bool doubts_source() const;
+  void include_copy(last_wait& my, instant now);
+  void end_silent_copy(instant now);
   last_wait begin_last(duration patience, duration limit, instant now);
   bool take_mark(wait& of);
   bool is_saved(const mark& updates) const;
