@@ -329,6 +329,48 @@ TEST_CASE("a cluster goes on if the source of an interrupted copy is replaced, o
   CHECK(all.catches_up(1, 2min));
 }
 
+TEST_CASE("an interrupted copy waits for its source under another name, too") {
+  first_copy all;
+  all.restart(1, all.options);
+  all.interrupt();
+  all.restart(2, all.options);
+  std::erase(all.options.seeds, seeded::name(0));
+  all.restart_with_data(1, all.options).set_seed("db", {seeded::name(0)}, all.now());
+  CHECK_FALSE(all.catches_up(1, 5min));
+  CHECK_FALSE(all[2].caught_up());
+}
+
+TEST_CASE("a seed with a damaged folder does not take its cluster for a new one") {
+  seeded all;
+  all.options.checkpoint_bytes = 1'000;
+  all.start_all();
+  for (tokens::token each = 1; each < first_copy::count; ++each) all.write(0, set, each);
+  all.run_for(1min);
+  for (std::size_t i = 0; i < seeded::job; ++i) all.crash(i);
+  for (const auto& [key, value] : all.disk_of(1).records()) {
+    if (key.front() == static_cast<char>(gossip::records::kind::object)) all.disk_of(1).damage(key);
+  }
+  all.restart_with_data(1, all.options);
+  all.restart(2, all.options);
+  CHECK_FALSE(all.catches_up(2, 5min));
+  all.restart_with_data(0, all.options);
+  CHECK(all.catches_up(2, 1min));
+}
+
+TEST_CASE("nobody waits for a source that has handed everything over") {
+  first_copy all;
+  all.set(0, 1, {});
+  all.restart_with_data(0, all.options);
+  all.restart(1, all.options);
+  all.run_for(GENERATE(0ms, 2000ms));
+  REQUIRE(all.leave(0));
+  all.run_for(1min);
+  if (GENERATE(false, true)) all.restart_with_data(1, all.options);
+  all.restart(2, all.options);
+  REQUIRE(all.catches_up(2, 2min));
+  CHECK(tokens::read(all[2], set, first_copy::count, all.now()).size() == first_copy::count);
+}
+
 TEST_CASE("a new node remembers at most eight seeds with data") {
   members all(10);
   for (std::size_t i = 2; i < all.size(); ++i) all.options.seeds.push_back(members::name(i));

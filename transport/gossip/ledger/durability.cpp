@@ -41,9 +41,16 @@ void durability::checkpoint(bool expects_peers, instant now) {
 
 void durability::note_caught_up() {
   caught_up_ = true;
-  sources_.clear();
+  note_copied();
+}
+
+void durability::note_copied() {
+  copied_ = true;
+  forgets_sources_ |= !std::exchange(sources_, {}).empty();
   if (with_.recorder) save_caught_up();
 }
+
+bool durability::has_lost_records() const { return !copied_ && lack() != nullptr && !lack()->had.empty(); }
 
 bool durability::had_caught_up() const {
   return caught_up_ || (with_.recorder && with_.recorder->completeness() && lack() == nullptr);
@@ -56,7 +63,7 @@ const records::completeness* durability::lack() const {
 }
 
 void durability::note_sources(const seed_addresses& more) {
-  if (had_caught_up()) return;
+  if (copied_ || had_caught_up()) return;
   const std::size_t before = sources_.size();
   for (const auto& each : more) {
     if (sources_.size() < most_sources) sources_.insert(each);
@@ -78,9 +85,10 @@ void durability::note_lack() {
 void durability::save_caught_up() {
   gossip::recorder& disk = *with_.recorder;
   const bool is_saved = disk.completeness() && disk.completeness()->caught_up;
-  if (!caught_up_ || is_saved || !disk.has_written(disk.copies())) return;
-  disk.note({.caught_up = true});
-  disk.forget(records::kind::sources);
+  const bool notes = caught_up_ && !is_saved;
+  if ((!notes && !forgets_sources_) || !disk.has_written(disk.copies())) return;
+  if (notes) disk.note({.caught_up = true});
+  if (std::exchange(forgets_sources_, false)) disk.forget(records::kind::sources);
   disk.write_notes();
 }
 

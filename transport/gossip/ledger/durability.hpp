@@ -64,9 +64,13 @@ class durability {
   /// Until then, what is known about the data that the storage lacks. Otherwise null.
   const records::completeness* lack() const;
   /// The first `most_sources` seeds that were seen to have the data, also by earlier processes on this
-  /// storage. Empty once the node has caught up.
+  /// storage. Empty once the node has caught up, or has copied such a seed.
   const seed_addresses& sources() const { return sources_; }
   void note_sources(const seed_addresses& more);
+  /// Notes that copy. The storage forgets the sources after it has the data.
+  void note_copied();
+  /// True until then if the storage has lost records.
+  bool has_lost_records() const;
   /// Continues with those of an earlier process.
   void restore_sources(const seed_addresses& saved) {
     if (!had_caught_up()) sources_ = saved;
@@ -111,6 +115,8 @@ class durability {
   std::string storage_failure_;
   bool caught_up_ = false;
   seed_addresses sources_;
+  bool copied_ = false;           // see `note_copied`
+  bool forgets_sources_ = false;  // the storage still has them
   instant next_delivered_{0};
 };
 

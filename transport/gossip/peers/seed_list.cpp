@@ -197,18 +197,20 @@ seed_addresses seed_list::with_data() const {
     const peer* const node = node_at(endpoint);
     if (node == nullptr || seed.starts_with(sibling_seed)) continue;
     const std::optional<standing> said = with_.standings.of(*node);
-    if (said && (said->caught_up || said->once_caught_up)) found.emplace(seed, address_of(endpoint));
+    if (said && said->has_data()) found.emplace(seed, address_of(endpoint));
   }
   return found;
 }
 
 bool seed_list::is_down(const seed_addresses::value_type& where, instant now) const {
-  const auto seed = seeds_.find(where.first);
-  if (seed == seeds_.end()) return false;
-  entry there = seed->second;
-  std::erase_if(there.endpoints, [&](const std::string& each) { return address_of(each) != where.second; });
+  entry there;  // the program may name the address in another way now
+  for (const auto& [endpoint, seed] : seeds_at_) {
+    if (address_of(endpoint) == where.second && !seed.starts_with(sibling_seed))
+      there.endpoints.push_back(endpoint);
+  }
+  const auto named = seeds_.find(where.first);
   seed_census found;
-  count(there.endpoints.empty() ? seed->second : there, found, now);
+  count(there.endpoints.empty() && named != seeds_.end() ? named->second : there, found, now);
   return found.answered < found.listed;
 }
 

@@ -88,8 +88,8 @@ class seed_list {
   seed_census census(instant now) const;
   /// Where a node has said that it has the data of its cluster.
   seed_addresses with_data() const;
-  /// True if the program still names this seed, and no process answers at that address. If the seed no longer
-  /// stands for it, any other address will do.
+  /// True if a seed stands for this address, and no process answers there. If none does, true if the program
+  /// still names this seed, and it answers nowhere.
   bool is_down(const seed_addresses::value_type& where, instant now) const;
   /// True if a seed that has not answered is likely to: within a second, or if `patient`, at all.
   bool may_answer(bool patient = false) const;

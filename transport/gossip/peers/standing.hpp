@@ -23,6 +23,9 @@ struct standing {
   bool is_member = false;
   bool awaits_copy = false;  ///< it is new, is not settled, and has seen a seed with the data
 
+  /// True if the node has had the data of its cluster at some time.
+  bool has_data() const { return caught_up || once_caught_up; }
+
   bool operator==(const standing&) const = default;
 
   /// As the bits of `hello::abilities`.

@@ -55,18 +55,24 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
   if (is_equal) with_.joining.forget_folded(from, whole->entries);
   with_.joining.on_vector(from, theirs);
   // The hello may have overtaken a vector from the time when the peer was empty.
-  if (sets_goal && said && (whole == nullptr || whole->caveats <= said->caveats()))
-    found->second.wanted.emplace(theirs);
+  if (!said || (whole != nullptr && whole->caveats > said->caveats())) return;
+  if (sets_goal) found->second.wanted.emplace(theirs);
+  if (said->has_data() && (!first_copy_ || first_copy_->is_outdated_by(theirs))) first_copy_.emplace(theirs);
+}
+
+bool catching_up::knows_source() const {
+  return !with_.durability.sources().empty() || with_.durability.has_lost_records();
 }
 
 source_facts catching_up::gather(instant now) const {
-  const seed_addresses& known = with_.durability.sources();
   const auto is_down = [&](const auto& each) { return with_.seeds.is_down(each, now); };
   source_facts is{.seeds = with_.seeds.census(now),
                   .once_caught_up = with_.durability.had_caught_up(),
-                  .knows_source = !known.empty(),
-                  .misses_source = std::ranges::any_of(known, is_down),
+                  .knows_source = knows_source(),
+                  .misses_source = std::ranges::any_of(with_.durability.sources(), is_down),
                   .waited = now >= started_ + seed_patience};
+  // Any seed may have what this node has lost.
+  is.misses_source |= with_.durability.has_lost_records() && is.seeds.answered < is.seeds.listed;
   for (const auto& [endpoint, each] : with_.peers.all()) {
     const std::optional<standing> said = with_.standings.of(each);
     // Another tab may be just as offline.
@@ -105,6 +111,7 @@ void catching_up::choose(const source_facts& is, instant now) {
     reached += is_reached && !hides ? 1 : 0;
     if (is_reached) judge = with_.peers.find(who);
     each.reached_once |= is_reached;
+    if (is_reached && said.has_data()) with_.durability.note_copied();
     // An earlier goal is enough for this, or two seeds would unsettle each other for ever.
     if (verdict_.founds && !each.reached_once) verdict_.settled = false;
   }
@@ -163,6 +170,7 @@ void catching_up::tick(instant now) {
     const auto crowd = static_cast<std::int64_t>(with_.peers.all().size() / 16);
     next_look_ = now + crowd * std::chrono::milliseconds(4);
     outdated_ = false;
+    if (first_copy_ && with_.goals.reach(*first_copy_)) with_.durability.note_copied();
     with_.durability.note_sources(with_.seeds.with_data());
     const source_facts is = gather(now);
     choose(is, now);
@@ -182,7 +190,7 @@ void catching_up::tick(instant now) {
                             .seed_has_disk = !has_disk && with_.seeds.has_disk(),
                             .holds_back = holds_back(),
                             .is_member = static_cast<bool>(with_.options.members),
-                            .awaits_copy = !verdict_.settled && !with_.durability.sources().empty()});
+                            .awaits_copy = !verdict_.settled && knows_source()});
 }
 
 // True if the node has all that it can get for now.

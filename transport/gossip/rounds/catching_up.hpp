@@ -73,6 +73,7 @@ class catching_up {
     bool asked = false;            // for its vector
   };
 
+  bool knows_source() const;
   source_facts gather(instant now) const;
   bool is_stuck() const;
   bool holds_back() const;
@@ -83,6 +84,7 @@ class catching_up {
   const instant started_;
   source_verdict verdict_;
   std::map<replica_id, source> sources_;  // of the peers in the verdict
+  std::optional<goal> first_copy_;  // of the first peer with data, which may leave before it is a source
   bool done_ = false;
   bool vouches_ = false;  // see `source_verdict`; until then, the node keeps looking for a source
   bool ready_ = false;

@@ -22,8 +22,8 @@ struct source_facts {
   seed_census seeds{};
   std::vector<other> others{};
   bool once_caught_up = false;  ///< see `standing`
-  bool knows_source = false;    ///< see `durability::sources`
-  bool misses_source = false;   ///< one of them is down
+  bool knows_source = false;    ///< it has `durability::sources`, or has lost records
+  bool misses_source = false;   ///< a seed is down that may have these data
   bool waited = false;          ///< this node has given its silent seeds enough time
 };
 
