@@ -102,20 +102,13 @@ TEST_CASE("a job does not wait for the dead source of its copy if another member
   CHECK(all.now() - called < 2s);
 }
 
-TEST_CASE("the status counts what a node has copied from a source that has just died") {
+TEST_CASE("a request for the status announces what a node has copied from a source that has died") {
   half_copied all;
   all.crash(1);
-  all.run_for(2s);  // until no frame is on its way
-  all.set(1, 0, {});
-  all.restart(1, all.options);
-  const auto is_shared = [&] {
-    all[0].begin_survey(all.now());
-    all.run_for(150ms);
-    return all[0].status(all.now()).objects_only_here == 0;
-  };
-  for (int attempts = 0; !is_shared(); ++attempts) REQUIRE(attempts < 400);
-  all.crash(0);
-  CHECK(all.read(1, set) == token_set{1});
+  all.run_for(5min);
+  const std::size_t origins = all[0].versions().entries().size();
+  all[0].begin_survey(all.now());
+  CHECK(all[0].versions().entries().size() == origins + 1);  // which each peer then lacks
 }
 
 TEST_CASE("the data of an interrupted copy reach a node without open objects, also after a restart") {

@@ -210,6 +210,7 @@ std::vector<problem> engine::health(instant now) const {
 }
 
 void engine::begin_survey(instant now) {
+  parts_->ledger.copied.announce_leftovers(parts_->identity.id(), now);  // or no vector would show them
   parts_->survey.ask(now);
   parts_->usage.begin(now);
 }
