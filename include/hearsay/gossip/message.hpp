@@ -180,7 +180,8 @@ struct hello {
   static constexpr std::uint64_t takes_pushes = std::uint64_t{1} << 22;
   /// In every hello, and in `confirmation::standing`: the sender understands an `update`.
   static constexpr std::uint64_t takes_updates = std::uint64_t{1} << 23;
-  /// Beside `is_incomplete`: the clock of the sender is ahead of most others, and has ended entries too early.
+  /// Beside `is_incomplete`: the clock of the sender is ahead of most others, and has ended entries too
+  /// early.
   static constexpr std::uint64_t has_expired_early = std::uint64_t{1} << 24;
   /// A further bit of that standing: the sender has seen a seed with the data, and has not copied it yet.
   static constexpr std::uint64_t awaits_copy = std::uint64_t{1} << 25;
