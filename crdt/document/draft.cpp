@@ -162,9 +162,17 @@ void draft::remove(slot_number x, path_store::kinds which) {
   if (hidden.empty() || !lacks_events()) {
     state_.describe_removal(x, which, seen_, delta_);
   } else {
-    state_.describe_removal(x, which, taken, delta_);
-    seen_.merge(taken.minus(hidden));
-    delta_.for_each_dot([this](replica_id by, interval run) { seen_.insert(by, run); });  // erased sums
+    path_store erased_sums;
+    state_.describe_removal(x, which, taken, erased_sums);
+    taken = taken.minus(hidden);
+    seen_.merge(taken);
+    taken.for_each_interval([&](replica_id by, interval within) {
+      erased_sums.for_each(by, within, [&](interval run, const path_store::leaf& each) {
+        dot_sums one;
+        one.insert(by, run, std::get<const tally*>(each.inner));
+        return delta_.put(delta_.reach(erased_sums, each.at), one), true;
+      });
+    });
   }
   dismiss_markers(x);
   traces_.erases_map |= x != 0;

@@ -135,6 +135,18 @@ TEST_CASE("document: a record shows if version 0.4 has filled its remnant again"
   CHECK(sent(both.a).get() == both.a.get());
 }
 
+TEST_CASE("document: a record that waits for its marker keeps its votes when its collection is erased") {
+  two both({{"all", {{"old", trip()}}}});
+  both.a.erase(both.alice, "/all/old"), both.meet();
+  const document made = both.a.set(both.alice, "/all/t", trip());
+  causal_context marker;
+  marker.insert({both.alice.id(), both.b.context().next(both.alice.id())});
+  both.b.merge(detail::slice<document>{made, made.context().minus(marker)}.copy());
+  REQUIRE(both.b.get("/all") == json::object());
+  both.b.erase(both.bob, "/all");
+  CHECK(both.met()["all"]["t"] == plain_trip());
+}
+
 TEST_CASE("document: a field that arrives in an earlier piece than its notes is no stored remnant") {
   two both({{"t", trip()}});
   causal_context field;
