@@ -152,6 +152,7 @@ void draft::remove_notes(slot_number x, note sort) {
 }
 
 void draft::remove(slot_number x, path_store::kinds which) {
+  note_lost_bases(x, which);
   if (!which.has(json_kind::map) || state_.kind_of(x) != json_kind::map)
     return state_.describe_removal(x, which, seen_, delta_);
   // A hidden record may be waiting for its marker. That outlives this change, and needs the fields.
@@ -189,6 +190,22 @@ void draft::dismiss_markers(slot_number map) {
   }
   for (auto each = state_[map].first; each != no_slot; each = state_[each].next) {
     if (state_[each].keys != 0 && !state_[each].is_element) dismiss_markers(each);
+  }
+}
+
+// A sum also tells what earlier erases have taken of it. A replica that still has the base would take that
+// for a reset, and have nothing left to rescue when the first erase arrives.
+void draft::note_lost_bases(slot_number x, path_store::kinds which) {
+  bool follows_erase = false;
+  if (which.has(json_kind::counter) && state_[x].more && !state_.is_marked(x, json_kind::counter)) {
+    state_[x].more->sums.for_each([&](dot, const tally& each) {
+      follows_erase |= !each.erased() && (each.erased_up | each.erased_down) != 0;
+    });
+  }
+  if (follows_erase) write_note(at(x), note::lost_base);
+  if (!which.has(json_kind::map)) return;
+  for (auto each = state_[x].first; each != no_slot; each = state_[each].next) {
+    if (!state_[each].is_element) note_lost_bases(each, {});
   }
 }
 

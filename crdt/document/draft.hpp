@@ -128,6 +128,7 @@ class draft {
  private:
   slot_number reach(const target& to);
   void dismiss_markers(slot_number map);
+  void note_lost_bases(slot_number x, path_store::kinds which);
   void trace_map(const target& to);
   void add(const target& to, const path_store::content& what);
   json_path path_of(const target& of) const;

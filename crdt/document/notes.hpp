@@ -26,6 +26,7 @@ enum class note : std::uint8_t {
   need,       ///< the marker of this default counts only beside a `witness` with the same number
   witness,    ///< this map was not erased since a default has written content into it
   dismissal,  ///< the marker with this `tag_of` does not count: the map was erased, perhaps before it arrived
+  lost_base,  ///< the erase of these sums follows one that has taken the base of their counter
 };
 
 inline constexpr std::uint64_t note_sorts = 16;

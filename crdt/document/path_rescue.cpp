@@ -111,8 +111,9 @@ class rescuer {
           unmarked.emplace(each.at, kept_kind(each));
         if (std::holds_alternative<path_store::birth>(each.inner)) numbers.rescue(each.at);
         if (!is_live_sum(each)) return true;
-        if (removes({by, run.lo}) && assume_erased(each.at)) unmarked.emplace(each.at, json_kind::counter);
-        if (removes({by, run.lo}) || erases_copy(each.at, {by, run.lo})) note_damage(each.at);
+        const bool follows_erase = removes({by, run.lo}) || tells_of_lost_base(each.at);
+        if (follows_erase && assume_erased(each.at)) unmarked.emplace(each.at, json_kind::counter);
+        if (follows_erase || erases_copy(each.at, {by, run.lo})) note_damage(each.at);
         return true;
       });
     });
@@ -167,9 +168,16 @@ class rescuer {
  private:
   bool removes(dot event) const { return is_removed(delta_, delta_seen_, event) || assumed_.contains(event); }
 
-  // A sweep removes only erased sums. If it takes a live one, it has overtaken the erase of the counter,
-  // which would come too late for a copy. Among several bases, nothing tells which of them that erase has
-  // seen.
+  bool tells_of_lost_base(slot_number counter) const {
+    bool is_new = false;
+    for_each_note(delta_, delta_.find(state_, counter), note::lost_base,
+                  [&](dot which, std::uint64_t) { is_new |= !seen_.contains(which); });
+    return is_new;
+  }
+
+  // A delta with that note has overtaken the erase of the counter, which would come too late for a copy. So
+  // has a sweep that takes a live sum, because it removes only erased ones. Among several bases, nothing
+  // tells which of them that erase has seen.
   bool assume_erased(slot_number counter) {
     const path_store::markers marked = state_.markers_of(counter, json_kind::counter);
     if (marked.claims.empty() || marked.bases.size() != 1) return false;

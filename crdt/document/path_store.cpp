@@ -3,6 +3,7 @@
 #include <cstring>
 #include <new>
 #include <tuple>
+#include <vector>
 
 #include <hearsay/document/detail/path_store.hpp>
 
@@ -384,6 +385,7 @@ void path_store::weaken(replica_id by, interval run, const leaf& mine, const lea
 void path_store::collect(causal_context& removed, collection& how) {
   for (auto x = root(); x != no_slot; x = body_ ? body_->nodes.next_alive(x + 1) : no_slot) {
     if (!at(x).more) continue;
+    std::vector<dot> useless;
     edit(x, [&](node& here) {
       causal_context gone;
       here.more->text.collect(gone, how);
@@ -392,7 +394,13 @@ void path_store::collect(causal_context& removed, collection& how) {
         gone.for_each_interval([&](replica_id by, interval run) { all.others.erase(by, run); });
       });
       removed.merge(gone);
+      if (!here.more->sums.empty()) return;
+      for_each_note(*this, x, note::lost_base, [&](dot which, std::uint64_t) { useless.push_back(which); });
     });
+    for (const auto& [by, counter] : useless) {
+      removed.insert({by, counter});
+      erase(by, {counter, counter}, first_leaf(find(x, notes_step()), by, {counter, counter})->second);
+    }
   }
 }
 

@@ -109,6 +109,29 @@ TEST_CASE("document: a second erase that overtakes the first leaves no record wi
   CHECK(both.b.find("/t/votes").value_or(10) >= 10);
 }
 
+TEST_CASE("document: an erase of the votes that an earlier erase has left may overtake that one") {
+  two both({{"all", {{"t", trip()}}}});
+  replica carol;
+  const document first = document(both.a).erase(carol, "/all");
+  both.a.increment(both.alice, "/all/t/votes"), merge_and_repair(both.a, first);
+  both.b.set(both.bob, "/all/t", trip("Oslo"));
+  merge_and_repair(both.b, both.a.set(both.alice, "/all/u", 1));  // which replaces what is left of "/all"
+  merge_and_repair(both.b, first);
+  CHECK(both.met()["all"]["t"] == plain_trip("Oslo"));
+}
+
+TEST_CASE("document: nothing stays of a counter that was erased twice") {
+  two both({{"votes", as_counter(10)}, {"title", "Rome"}});
+  both.b.erase(both.bob, "/votes"), both.a.increment(both.alice, "/votes");
+  REQUIRE(both.met()["votes"] == 1);
+  both.a.erase(both.alice, "/votes");
+  detail::collection sweep{.by_age = false};
+  sweep.finished = [](replica_id) { return true; };
+  both.a.collect(sweep);
+  const detail::path_store& left = detail::causal_access::store(both.a);
+  CHECK(left.find(left.root(), {false, "votes"}) == detail::no_slot);
+}
+
 TEST_CASE("document: a stored remnant stays, whoever makes the document strict") {
   two both({{"t", trip()}});
   const document erase = document(both.a).erase(both.bob, "/t");
