@@ -77,6 +77,22 @@ TEST_CASE("a keeper repairs the loss of that frame") {
   CHECK(all.all_count(5, 80ms));
 }
 
+TEST_CASE("a new process does not wait for the batches that have died with their writer") {
+  folder all;
+  all.add(all[1].options());
+  all.set_behind_nat(4);
+  all.restart_without_disk(4, all[1].options());
+  const hearsay::replica_id writer = all[1].self().id();
+  const gossip::inquiry asked{1, writer, all[4].self().id(), {{writer, 99}}};
+  const hearsay::bytes frame =
+      hearsay::wire::seal(static_cast<std::uint8_t>(kind::inquiry), hearsay::wire::cluster_tag("hearsay"),
+                          writer, hearsay::wire::encode(asked));
+  for (const auto end = all.now() + 2s; !all[4].has_joined() && all.now() < end; all.run_for(trip / 2))
+    all[0].receive(frame, all.now());
+  CHECK(all[4].has_joined());
+  CHECK(all.count(4) == 4);
+}
+
 TEST_CASE("a process that makes a large update misses no small one of another") {
   folder all;
   for (std::uint64_t turn = 0; turn < 30; ++turn, all.run_for(700ms)) {

@@ -16,7 +16,11 @@ void inquiries::on_inquiry(replica_id sender, const inquiry& body, instant now) 
     peer* const holder = sender == body.asker ? with_.peers.find(body.holder) : nullptr;
     if (holder == nullptr) return;
     with_.pushes.hurry(*holder, now);
-    return with_.out.send(holder->endpoint, body);
+    // A mirror that has not joined waits for these batches. The asker may die with those that are not here.
+    inquiry passed = body;
+    for (auto& [origin, sequence] : passed.batches)
+      sequence = std::min(sequence, with_.origins.reached(origin));
+    return with_.out.send(holder->endpoint, passed);
   }
   asked_at_ = now;
   // An asker that repeats its inquiry must not take this node for silent, if the disk is slow or hangs.

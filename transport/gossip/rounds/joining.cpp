@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "transport/gossip/peers/own_keeper.hpp"
+
 namespace hearsay::gossip {
 
 // If the first peer is gone, some of its batches may be nowhere. The next peer then takes its place.
@@ -21,8 +23,8 @@ void joining::on_vector(const peer& from, std::span<const version_vector::entry>
   const bool folded = is_folded(from, theirs);
   first_peer_ = from.id;
   goal_ = goal(theirs);
-  // The vector may be older than a confirmation of this mirror. What other peers have asked for is in it, or
-  // may be nowhere.
+  // The vector may be older than a confirmation of this mirror. What an earlier keeper has asked for is in
+  // it, or may be nowhere.
   for (const version_vector::entry& each : promised_[from.id].entries()) {
     const bool listed = std::ranges::count(theirs, each.origin, &version_vector::entry::origin) != 0;
     if (listed || !folded || theirs.empty()) goal_.lacking.push_back(each);
@@ -39,7 +41,8 @@ void joining::forget_folded(const peer& by, std::span<const version_vector::entr
 }
 
 std::uint64_t joining::show(const version_vector::entry& batches, replica_id via) {
-  if (done_) {
+  // Batches that only another machine has may never come, and this node would never join.
+  if (done_ || !is_own_keeper(with_.options, with_.peers.find(via))) {
     const std::uint64_t merged = with_.goals.visible(batches.origin);
     return with_.gaps.awaits_erasure() ? with_.gaps.complete_up_to(batches.origin, merged) : merged;
   }

@@ -52,8 +52,8 @@ class joining {
   /// Notes that the node has all that a better peer had. A mirror still has to keep its promises.
   void on_other_goal();
   /// For an `options::mirror`: how many batches of this origin its program will see. The program reads
-  /// nothing before the node has joined. Until then, these batches become part of the goal, and all of
-  /// them count. `via` is the peer that has brought the question.
+  /// nothing before the node has joined. If its keeper has brought the question (`via`), it has these
+  /// batches. They then become part of the goal, and all of them count.
   std::uint64_t show(const version_vector::entry& batches, replica_id via);
   /// The result of the last `check`.
   bool done() const { return done_; }
@@ -67,7 +67,7 @@ class joining {
   const needs with_;
   replica_id first_peer_{};
   goal goal_;
-  std::map<replica_id, version_vector> promised_;  // by `show`, for each peer; until the node has joined
+  std::map<replica_id, version_vector> promised_;  // by `show`, for each keeper; until the node has joined
   bool done_;
 };
 
