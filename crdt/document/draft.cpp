@@ -197,12 +197,13 @@ void draft::dismiss_markers(slot_number map) {
 // for a reset, and have nothing left to rescue when the first erase arrives.
 void draft::note_lost_bases(slot_number x, path_store::kinds which) {
   bool follows_erase = false;
-  if (which.has(json_kind::counter) && state_[x].more && !state_.is_marked(x, json_kind::counter)) {
+  if (which.has(json_kind::counter) && state_[x].more) {
     state_[x].more->sums.for_each([&](dot, const tally& each) {
       follows_erase |= !each.erased() && (each.erased_up | each.erased_down) != 0;
     });
   }
-  if (follows_erase) write_note(at(x), note::lost_base);
+  if (follows_erase && state_.markers_of(x, json_kind::counter).bases.empty())
+    write_note(at(x), note::lost_base);
   if (!which.has(json_kind::map)) return;
   for (auto each = state_[x].first; each != no_slot; each = state_[each].next) {
     if (!state_[each].is_element) note_lost_bases(each, {});

@@ -114,6 +114,8 @@ TEST_CASE("document: an erase of the votes that an earlier erase has left may ov
   replica carol;
   const document first = document(both.a).erase(carol, "/all");
   both.a.increment(both.alice, "/all/t/votes"), merge_and_repair(both.a, first);
+  const document saved = both.b.set(both.bob, "/all/t", trip());
+  if (GENERATE(true, false)) merge_and_repair(both.a, saved);
   both.b.set(both.bob, "/all/t", trip("Oslo"));
   merge_and_repair(both.b, both.a.set(both.alice, "/all/u", 1));  // which replaces what is left of "/all"
   merge_and_repair(both.b, first);
