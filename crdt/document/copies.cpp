@@ -44,6 +44,14 @@ bool is_live_sum(const path_store::leaf& leaf) {
   return sum != nullptr && !(*sum)->erased();
 }
 
+bool has_copy_of_sum(const path_store& store, slot_number counter, dot sum) {
+  if (std::ranges::none_of(store.markers_of(counter, json_kind::counter).bases, is_seal)) return false;
+  bool found = false;
+  store[counter].more->sums.for_each(
+      [&](dot each, const tally&) { found |= is_copy(each.by) && each.counter == sum.counter; });
+  return found;
+}
+
 causal_context copies_at(const path_store& store, slot_number x, json_kind kind) {
   causal_context all, found;
   path_store ignored;

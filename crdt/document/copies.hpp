@@ -55,6 +55,8 @@ container_copy copy_erased(const path_store& erased, const causal_context& taken
 /// The kind of a marker whose content a `set` can keep, or else `absent`.
 json_kind kept_kind(const path_store::leaf& leaf);
 bool is_live_sum(const path_store::leaf& leaf);
+/// Whether a counter has a copy of one of its sums. Rarely, that of another sum passes for it.
+bool has_copy_of_sum(const path_store& store, slot_number counter, dot sum);
 
 /// What rescues have brought back of a container, and its seals. Sums that are erased do not count.
 causal_context copies_at(const path_store& store, slot_number x, json_kind kind);

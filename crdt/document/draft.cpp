@@ -4,7 +4,9 @@
 #include <fmt/format.h>
 
 #include <stdexcept>
+#include <tuple>
 
+#include "copies.hpp"
 #include "defaults.hpp"
 #include "path_view.hpp"
 #include "route.hpp"
@@ -229,7 +231,11 @@ void draft::count(const target& to, std::int64_t amount, bool anew) {
   if (causal_context ignored; anew) sums = &(none = *sums), none.cancel(ignored, erased);
   replica writer(by_, pen_.author);
   const auto bits = static_cast<std::uint64_t>(amount);
-  const auto [which, next] = sums->counted(pen_.used, writer, amount < 0 ? 0 - bits : bits, amount < 0, {});
+  const std::uint64_t size = amount < 0 ? 0 - bits : bits;
+  auto [which, next] = sums->counted(pen_.used, writer, size, amount < 0, {});
+  // But the sum that a copy has replaced would bring its erase to replicas that have yet to make that copy.
+  if (!anew && (next.erased_up | next.erased_down) != 0 && has_copy_of_sum(state_, to.old, which))
+    std::tie(which, next) = dot_sums().counted(pen_.used, writer, size, amount < 0, {});
   pen_.used.insert(which);
   seen_.insert(which);
   news.insert(which, next);

@@ -122,6 +122,31 @@ TEST_CASE("document: an erase of the votes that an earlier erase has left may ov
   CHECK(both.met()["all"]["t"] == plain_trip("Oslo"));
 }
 
+TEST_CASE("document: a vote after an undo may overtake the erase") {
+  two both({{"t", trip()}});
+  replica carol;
+  document_history hers;
+  document third = both.a;
+  const document erase = hers.erase(third, carol, "/t");
+  hers.undo(third, carol), merge_and_repair(both.a, third);
+  both.b.set(both.bob, "/t", trip());
+  merge_and_repair(both.b, both.a.increment(both.alice, "/t/votes")), merge_and_repair(both.b, erase);
+  CHECK(both.met()["t"]["votes"] == 11);
+}
+
+TEST_CASE("document: a rescued counter does not grow with each reset") {
+  two both({{"votes", as_counter(10)}});
+  document_history mine;
+  mine.erase(both.a, both.alice, "/votes"), mine.undo(both.a, both.alice);
+  const auto count_and_reset = [&] {
+    both.a.increment(both.alice, "/votes", 5), both.a.assign(both.alice, "/votes", 0);
+    const detail::path_store& store = detail::causal_access::store(both.a);
+    return store[store.find(store.root(), {false, "votes"})].more->sums.size();
+  };
+  const std::size_t first = count_and_reset();
+  CHECK(count_and_reset() == first);
+}
+
 TEST_CASE("document: nothing stays of a counter that was erased twice") {
   two both({{"votes", as_counter(10)}, {"title", "Rome"}});
   both.b.erase(both.bob, "/votes"), both.a.increment(both.alice, "/votes");
