@@ -58,8 +58,8 @@ class revival {
         return each.kind > json_kind::scalar && each.kind < json_kind::map;
       };
       if (std::ranges::any_of(old.children, is_copied)) {
-        change_.write_note(to, note::condition);
-        change_.write_note(to, note::record);
+        // A concurrent change of a field keeps its own note, for an erase that sees only this undo.
+        if (change_.write_note(to, note::condition)) change_.add_note(to, note::record, 0);
       }
     }
     return std::ranges::all_of(old.children, [&](const picture& each) {

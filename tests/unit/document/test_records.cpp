@@ -147,6 +147,18 @@ TEST_CASE("document: a rescued counter does not grow with each reset") {
   CHECK(count_and_reset() == first);
 }
 
+TEST_CASE("document: the erase of an undo leaves no field that was set beside the first erase") {
+  two both({{"t", {{"tags", {"may"}}, {"at", {{"x", 1}}}}}});
+  replica carol;
+  document_history mine;
+  document third = both.a;
+  merge_and_repair(third, mine.erase(both.a, both.alice, "/t"));
+  merge_and_repair(both.a, both.b.set(both.bob, "/t/at", {{"x", 2}}));
+  merge_and_repair(third, mine.undo(both.a, both.alice));
+  merge_and_repair(both.a, third.erase(carol, "/t"));
+  CHECK(both.met() == json::object());
+}
+
 TEST_CASE("document: nothing stays of a counter that was erased twice") {
   two both({{"votes", as_counter(10)}, {"title", "Rome"}});
   both.b.erase(both.bob, "/votes"), both.a.increment(both.alice, "/votes");
