@@ -185,11 +185,13 @@ void draft::remove(slot_number x, path_store::kinds which) {
 
 // A `set` shows its whole record even if it has overtaken the marker, which would outlive this erase.
 void draft::dismiss_markers(slot_number map) {
-  if (footing_of(state_, map) == footing::claimed) {
-    for_each_note(state_, map, note::claim, [&](dot, std::uint64_t claim) {
-      if (tag_in(claim) != 0) add_note(at(map), note::dismissal, tag_in(claim));
-    });
-  }
+  for_each_note(state_, map, note::claim, [&](dot, std::uint64_t claim) {
+    bool is_here = false;
+    for_each_marker(state_, map, json_kind::map, [&](dot each) { is_here |= tag_of(each) == tag_in(claim); });
+    // The marker that is here may be older than the one which the `set` has seen.
+    if (tag_in(claim) != 0 && (footing_of(state_, map) == footing::claimed || (!is_here && lacks_events())))
+      add_note(at(map), note::dismissal, tag_in(claim));
+  });
   for (auto each = state_[map].first; each != no_slot; each = state_[each].next) {
     if (state_[each].keys != 0 && !state_[each].is_element) dismiss_markers(each);
   }

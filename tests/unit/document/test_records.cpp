@@ -159,6 +159,18 @@ TEST_CASE("document: the erase of an undo leaves no field that was set beside th
   CHECK(both.met() == json::object());
 }
 
+TEST_CASE("document: the erase of a set that has overtaken an undo leaves no empty record") {
+  const json record{{"title", "Rome"}, {"at", {{"x", 1}}}};
+  two both({{"t", record}});
+  replica carol;
+  document_history mine;
+  document third = both.a;
+  mine.erase(both.a, both.alice, "/t"), mine.undo(both.a, both.alice), both.meet();
+  merge_and_repair(third, both.b.set(both.bob, "/t", record));
+  merge_and_repair(both.a, third.erase(carol, "/t"));
+  CHECK(both.met() == json::object());
+}
+
 TEST_CASE("document: nothing stays of a counter that was erased twice") {
   two both({{"votes", as_counter(10)}, {"title", "Rome"}});
   both.b.erase(both.bob, "/votes"), both.a.increment(both.alice, "/votes");
