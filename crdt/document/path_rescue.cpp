@@ -111,7 +111,7 @@ class rescuer {
           unmarked.emplace(each.at, kept_kind(each));
         if (std::holds_alternative<path_store::birth>(each.inner)) numbers.rescue(each.at);
         if (!is_live_sum(each)) return true;
-        const bool follows_erase = removes({by, run.lo}) || tells_of_lost_base(each.at);
+        const bool follows_erase = removes({by, run.lo}) || announces_erase(each.at, by);
         if (follows_erase && assume_erased(each.at)) unmarked.emplace(each.at, json_kind::counter);
         if (follows_erase || erases_copy(each.at, {by, run.lo})) note_damage(each.at);
         return true;
@@ -168,11 +168,14 @@ class rescuer {
  private:
   bool removes(dot event) const { return is_removed(delta_, delta_seen_, event) || assumed_.contains(event); }
 
-  bool tells_of_lost_base(slot_number counter) const {
+  // Whether a `lost_base` note has overtaken the erase of a sum. A seal shows that an original has had its
+  // erase.
+  bool announces_erase(slot_number counter, replica_id writer) const {
     bool is_new = false;
     for_each_note(delta_, delta_.find(state_, counter), note::lost_base,
                   [&](dot which, std::uint64_t) { is_new |= !seen_.contains(which); });
-    return is_new;
+    return is_new && (is_copy(writer) ||
+                      std::ranges::none_of(state_.markers_of(counter, json_kind::counter).bases, is_seal));
   }
 
   // A delta with that note has overtaken the erase of the counter, which would come too late for a copy. So

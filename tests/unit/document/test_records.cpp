@@ -122,6 +122,17 @@ TEST_CASE("document: an erase of the votes that an earlier erase has left may ov
   CHECK(both.met()["all"]["t"] == plain_trip("Oslo"));
 }
 
+TEST_CASE("document: an erase of the votes that an earlier erase has left takes them from a rescued record") {
+  two both({{"all", {{"t", trip()}}}});
+  replica carol;
+  const document first = document(both.a).erase(carol, "/all");
+  const document vote = both.a.increment(both.alice, "/all/t/votes");
+  both.b.set(both.bob, "/all/t", trip("Oslo"));
+  merge_and_repair(both.a, first), merge_and_repair(both.b, first), merge_and_repair(both.b, vote);
+  merge_and_repair(both.b, both.a.set(both.alice, "/all/u", 1));
+  CHECK(both.met()["all"]["t"] == plain_trip("Oslo"));
+}
+
 TEST_CASE("document: a vote after an undo may overtake the erase") {
   two both({{"t", trip()}});
   replica carol;
