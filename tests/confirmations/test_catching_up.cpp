@@ -300,6 +300,26 @@ TEST_CASE("a node whose first copy is interrupted does not take its cluster for 
   CHECK_FALSE(all.disk_of(1).records().contains("l"));
 }
 
+TEST_CASE("a worker with old data does not complete an interrupted copy") {
+  first_copy all;
+  all.restart(1, all.options);
+  all.interrupt();
+  all.restart_with_data(1, all.options);
+  const auto send = [&](const auto& body) {
+    namespace wire = hearsay::wire;
+    all[1].receive(wire::seal(static_cast<std::uint8_t>(body.id), wire::cluster_tag("hearsay"),
+                              hearsay::replica_id{77}, wire::encode(body)),
+                   all.now());
+  };
+  gossip::hello greeting{"out:worker"};
+  greeting.abilities |= gossip::standing{.told = true, .caught_up = true}.bits();
+  send(greeting);
+  send(gossip::full_vector{static_cast<std::uint8_t>(gossip::wish::request), {}});
+  all.run_for(2min);
+  all.restart(2, all.options);
+  CHECK_FALSE(all.catches_up(2, 5min));
+}
+
 TEST_CASE("an interrupted copy waits for its source although one host name stands for all seeds") {
   first_copy all;
   const std::vector<std::string> addresses = std::exchange(all.options.seeds, {});

@@ -57,7 +57,8 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
   // The hello may have overtaken a vector from the time when the peer was empty.
   if (!said || (whole != nullptr && whole->caveats > said->caveats())) return;
   if (sets_goal) found->second.wanted.emplace(theirs);
-  if (said->has_data() && (!first_copy_ || first_copy_->is_outdated_by(theirs))) first_copy_.emplace(theirs);
+  if (!said->has_data() || is_child(from, *said)) return;  // a worker may have been cut off for long
+  if (!first_copy_ || first_copy_->is_outdated_by(theirs)) first_copy_.emplace(theirs);
 }
 
 bool catching_up::knows_source() const {
