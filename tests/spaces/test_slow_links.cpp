@@ -39,4 +39,32 @@ TEST_CASE_METHOD(one_server, "a new client catches up over a slow link while ano
   CHECK(bob.items().size() == total / size);
 }
 
+TEST_CASE_METHOD(one_server,
+                 "the status of a reader whose copy was interrupted adds nothing to its version vector") {
+  device& ann = joined();
+  for (const char* name : {"a", "b", "c", "d", "e", "f"}) {
+    const auto add = [](auto& set, auto& me) {
+      for (std::size_t i = 0; i < 100; ++i) set.add(me, item(i, 500));
+    };
+    ann.engine->update(ann.engine->open<hearsay::or_set<std::string>>(name, all.now), add, all.now);
+    ann.serve();
+  }
+  REQUIRE(ann.sync());
+  ann.stop();
+  all.run(3min);
+  server.stop(), all.run(5s), server.start(), all.run(5s);  // so that it has no log
+  claims reader{"bob"};
+  reader.access = right::read;
+  device& bob = all.add_device(reader);
+  bob.byte_time = duration(1s) / 8000;
+  bob.serve();
+  all.run(20s);
+  REQUIRE(bob.engine->transferring());
+  server.crash();
+  all.run(2min);
+  const auto before = bob.engine->versions();
+  bob.engine->begin_survey(all.now);
+  CHECK(bob.engine->versions() == before);
+}
+
 }  // namespace spaces_test::slow_links_test

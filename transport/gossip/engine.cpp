@@ -210,7 +210,9 @@ std::vector<problem> engine::health(instant now) const {
 }
 
 void engine::begin_survey(instant now) {
-  parts_->ledger.copied.announce_leftovers(parts_->identity.id(), now);  // or no vector would show them
+  // No vector would show them otherwise. But a server would never take the new origin of a reader.
+  if (!role_rules(parts_->options).has_only_attached_peers)
+    parts_->ledger.copied.announce_leftovers(parts_->identity.id(), now);
   parts_->survey.ask(now);
   parts_->usage.begin(now);
 }
