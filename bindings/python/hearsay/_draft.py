@@ -2,11 +2,12 @@
 """A copy of a part of a document, whose changes become one update."""
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Generator, Iterator
+from itertools import islice
 from typing import Any
 
 from ._json_values import assignment, members_for, step
-from ._place import Operation, Place, kinded
+from ._place import DocumentCounter, Operation, Place, kinded
 
 
 def ids_in(entries: list[Any]) -> list[tuple[str, Any]]:
@@ -25,6 +26,23 @@ def _entries(container: Any) -> list[tuple[Any, Any]]:
 
 def _differ(a: object, b: object) -> bool:
     return a is not b and repr(members_for(a)) != repr(members_for(b))  # 1 is not 1.0
+
+
+def _assign(place: Place, before: Any, after: Any) -> Operation:
+    """Aims at the root or at the nearest element. An assignment to a dict that has been erased meanwhile would create it again."""
+    path = place.path
+    while path and not path.rpartition("/")[2].startswith("~@"):
+        path, _, last = path.rpartition("/")
+        key = last.replace("~1", "/").replace("~0", "~")
+        before, after = {key: before}, {key: after}
+    return place.at(path).operation("assign", **assignment(before, after))
+
+
+def _addition(place: Place, before: object, after: object) -> Operation | None:
+    """For `-=` on a counter, if the result is so small that an assignment would let the counter begin again."""
+    if not isinstance(before, DocumentCounter) or not isinstance(after, DocumentCounter) or after._added != int(after) - int(before):
+        return None
+    return place.operation("add", by=after._added) if abs(after._added) > abs(after) and place.ask("kind")["kind"] == "counter" else None
 
 
 class Draft:
@@ -53,18 +71,33 @@ class Draft:
         return self._changes()
 
     def _changes(self) -> Iterator[Operation]:
-        return self._key_changes() if isinstance(self.value, dict) else self._element_changes()
+        if not isinstance(self.value, dict):
+            yield from self._element_changes()
+        elif changed := (yield from self._key_changes()):
+            yield _assign(self._place, *changed)
 
-    def _key_changes(self) -> Iterator[Operation]:
+    def _key_changes(self) -> Generator[Operation, None, tuple[dict[str, Any], dict[str, Any]] | None]:
+        """Yields the changes of lists and counters. Returns the keys that are left to assign, as they were and as they are."""
         before, after = self._before, self.value
+        old: dict[str, Any] = {}
+        new: dict[str, Any] = {}
         for key, part in self._parts.items():
-            if after.get(key) is part.value:
-                yield from part._changes()
-            else:
+            if after.get(key) is not part.value:
                 before[key] = part._original()
-        if keys := [key for key in {**before, **after} if key not in before or key not in after or _differ(before[key], after[key])]:
-            old, new = ({key: each[key] for key in keys if key in each} for each in (before, after))
-            yield self._place.operation("assign", **assignment(old, new))
+            elif isinstance(part.value, list):
+                yield from part._changes()
+            elif changed := (yield from part._key_changes()):
+                old[key], new[key] = changed
+        keys = [key for key in {**before, **after} if key not in before or key not in after or _differ(before[key], after[key])]
+        for key in [key for key in keys if key in before and key in after]:
+            if addition := _addition(self._place.below(step(key)), before[key], after[key]):
+                keys.remove(key)
+                yield addition
+        if not keys and not old:
+            return None
+        # One unchanged field tells a record from a collection, whose new dicts would outlive its erase.
+        keys += islice((key for key in before if key not in self._parts and key in after and not _differ(before[key], after[key])), 1)
+        return old | {key: before[key] for key in keys if key in before}, new | {key: after[key] for key in keys if key in after}
 
     def _element_changes(self) -> Iterator[Operation]:
         after, sources = self.value, self._sources()
@@ -76,12 +109,13 @@ class Draft:
         before = {index: self._parts[index]._original() if index in self._parts else self._before[index] for index in gone}
         if len(after) == len(self._before) and all(each in (None, index) for index, each in enumerate(sources)):
             if gone and all(type(each) in (int, float) for each in after + self._before):  # a point wins or loses as a whole
-                yield self._place.operation("assign", **assignment(self._before, after))
+                yield _assign(self._place, self._before, after)
                 return
             for index in [each for each in gone if not isinstance(before[each], dict) or not isinstance(after[each], dict)
                           or before[each].get("id", 0) == after[each].get("id", 1)]:
                 sources[index] = index
-                yield self._element(index).operation("assign", **assignment(before.pop(index), after[index]))
+                place, old = self._element(index), before.pop(index)
+                yield _addition(place, old, after[index]) or _assign(place, old, after[index])
         yield from (self._element(index).operation("erase") for index in before)
         if kept != sorted(kept):
             yield self._place.operation("reorder", ids=[self._names[index][0] for index in kept])

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: BSL-1.0
 import contextlib
+import functools
 import json
+import operator
 import random
 
 import pytest
@@ -199,6 +201,38 @@ def test_a_block_erases_and_appends_by_ids(node):
         plan["l"][1]["note"], plan["l"][2]["t"] = "mine", "renamed"
         plan["l"].append("tea")
     assert plan["l"] == [{"t": "x", "note": "mine"}, "tea", "tea"]
+
+
+@pytest.mark.parametrize("depth", range(3))
+@pytest.mark.parametrize("change", [{"done": True}, {"votes": 6}, {"title": "milk!"}, {"at": {"x": 1}}, {"size": [3, 4]}])
+def test_a_block_brings_back_no_part_of_a_record_that_was_erased_meanwhile(node, depth, change):
+    plan = node.document("plan")
+    task = {"done": False, "votes": hearsay.as_counter(5), "title": hearsay.as_text("milk"), "size": [1, 2]}
+    plan["a/b"] = {"x": task, "y": {"done": True}}
+    keys = ["a/b", "x"]
+    with functools.reduce(operator.getitem, keys[:depth], plan).edit() as draft:
+        record = functools.reduce(operator.getitem, keys[depth:], draft)
+        if "size" in change:
+            record["size"][:] = change["size"]
+        else:
+            record.update(change)
+        del plan["a/b"]["x"]
+    assert plan == {"a/b": {"y": {"done": True}}}
+
+
+def test_what_two_blocks_subtract_from_a_counter_adds_up(node, peer):
+    plan, theirs = node.document("plan"), peer.document("plan")
+    plan.update(stock=hearsay.as_counter(10), shelves=[hearsay.as_counter(10), "top"], gone={"n": hearsay.as_counter(10)})
+    until(lambda: "gone" in theirs)
+    peer.online = False
+    for each in plan, theirs:
+        with each.edit() as draft:
+            draft["stock"] -= 6
+            draft["shelves"][0] -= 6
+            draft["gone"]["n"] -= 6
+            del each["gone"]
+    peer.online = True
+    until(lambda: plan == theirs == {"stock": -2, "shelves": [-2, "top"]})
 
 
 def test_a_loop_may_replace_its_list(node):
