@@ -42,11 +42,13 @@ survey::record& survey::record_for(replica_id who) {
 
 void survey::ask(instant now) {
   ask(now - question_pause, now);
-  if (role_rules(with_.options).has_keeper && with_.group) greet_other_machines(now);
+  greet_other_machines(now);
 }
 
-// A new process of a shared folder has only its keeper as a peer, which says nothing about copies or clocks.
+// A new process of a shared folder has only its keeper as a peer, which says nothing about copies or clocks,
+// and may lack updates.
 void survey::greet_other_machines(instant now) {
+  if (!role_rules(with_.options).has_keeper || !with_.group) return;
   std::vector<std::pair<instant, replica_id>> others;
   for (const replica_id who : with_.group->others()) {
     if (with_.peers.find(who) == nullptr && membership::has_vote(*with_.group->known().find(who)))
@@ -96,7 +98,9 @@ bool survey::awaits_answers() const {
 void survey::ask_for_export(instant now) {
   last_asked_.clear(), greeted_.clear(), goals_.clear();
   ask(now, now);
+  greet_other_machines(now);
   for (const replica_id who : last_asked_) goals_[who];
+  for (const replica_id who : greeted_) goals_[who];
   export_asked_ = now;
 }
 
@@ -163,7 +167,11 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
     answer.release =
         HEARSAY_VERSION_MAJOR * 1'000'000 + HEARSAY_VERSION_MINOR * 1'000 + HEARSAY_VERSION_PATCH;
   }
-  if (std::erase(greeted_, from.id) != 0) return ask(from, now), answer;
+  if (std::erase(greeted_, from.id) != 0) {
+    if (goals_.contains(from.id) && now < export_asked_ + export_patience)
+      export_asked_ = now;  // it is asked only now
+    return ask(from, now), answer;
+  }
   const auto found = body.answer ? records_.find(from.id) : records_.end();
   if (found == records_.end() || !found->second.asked) return answer;
   record& known = found->second;
