@@ -355,23 +355,29 @@ TEST_CASE("an export has the writes that a majority has confirmed while its node
 }
 
 TEST_CASE("an export of a shared folder has the confirmed writes that are still on their way to its keeper") {
-  members all(3);
-  for (const std::size_t i : {1U, 2U}) all.set(i, 0, {.bytes_per_second = 10'000});
+  members all(7);
+  std::vector<std::size_t> others{1, 2, 3, 4, 5, 6};
+  std::ranges::sort(others, {},
+                    [&](std::size_t i) { return all[i].self().id(); });  // the order of the questions
+  const std::size_t writer = others.back();
+  for (const std::size_t behind : {std::size_t{0}, others[0], others[1]}) {
+    for (std::size_t from = 1; from < 7; ++from) all.set(from, behind, {.bytes_per_second = 10'000});
+  }
   constexpr tokens::token count = 2'000;
-  for (tokens::token each = 0; each < count; ++each) all.write(1, set, each);
-  REQUIRE(all.sync(1, gossip::copy_count::majority));
+  for (tokens::token each = 0; each < count; ++each) all.write(writer, set, each);
+  REQUIRE(all.sync(writer, gossip::copy_count::majority));
   gossip::options of_copy = all.options;
   of_copy.seeds = {members::name(0)};
   of_copy.mirror = true;
   all.add(of_copy);
-  all.set_behind_nat(3);
-  all.restart(3, of_copy);
-  REQUIRE(all.run_until(all.now() + 1s, [&] { return all[3].caught_up(); }));
-  gossip::export_wait wait = all[3].prepare_export(all.now());
+  all.set_behind_nat(7);
+  all.restart(7, of_copy);
+  REQUIRE(all.run_until(all.now() + 1s, [&] { return all[7].caught_up(); }));
+  gossip::export_wait wait = all[7].prepare_export(all.now());
   REQUIRE(all.run_until(all.now() + 1min, [&] { return wait.ready(all.now()); }));
   CHECK(wait.flaw().empty());
   members fresh(1);
-  tokens::import(fresh[0], all.disk_of(3).records(), fresh.now());
+  tokens::import(fresh[0], all.disk_of(7).records(), fresh.now());
   CHECK(tokens::read(fresh[0], set, count, fresh.now()).size() == count);
 }
 

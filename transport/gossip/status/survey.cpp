@@ -42,12 +42,12 @@ survey::record& survey::record_for(replica_id who) {
 
 void survey::ask(instant now) {
   ask(now - question_pause, now);
-  greet_other_machines(now);
+  greet_other_machines(membership::max_hubs, now);
 }
 
 // A new process of a shared folder has only its keeper as a peer, which says nothing about copies or clocks,
 // and may lack updates.
-void survey::greet_other_machines(instant now) {
+void survey::greet_other_machines(std::size_t most_peers, instant now) {
   if (!role_rules(with_.options).has_keeper || !with_.group) return;
   std::vector<std::pair<instant, replica_id>> others;
   for (const replica_id who : with_.group->others()) {
@@ -57,7 +57,7 @@ void survey::greet_other_machines(instant now) {
   std::ranges::sort(others);
   greeted_.clear();
   for (const auto& [last, who] : others) {
-    if (with_.peers.known() + greeted_.size() >= membership::max_hubs) break;
+    if (with_.peers.known() + greeted_.size() >= most_peers) break;
     record_for(who).asked = now;
     greeted_.push_back(who);
     with_.out.send(with_.group->known().find(who)->profile.endpoint, hello{with_.options.endpoint});
@@ -98,7 +98,7 @@ bool survey::awaits_answers() const {
 void survey::ask_for_export(instant now) {
   last_asked_.clear(), greeted_.clear(), goals_.clear();
   ask(now, now);
-  greet_other_machines(now);
+  greet_other_machines(most_asked, now);  // a majority may do without any few of them
   for (const replica_id who : last_asked_) goals_[who];
   for (const replica_id who : greeted_) goals_[who];
   export_asked_ = now;

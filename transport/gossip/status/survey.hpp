@@ -92,7 +92,7 @@ class survey {
   record& record_for(replica_id who);
   void ask(instant asked_before, instant now);
   void ask(const peer& remote, instant now);
-  void greet_other_machines(instant now);
+  void greet_other_machines(std::size_t most_peers, instant now);
   void note_goal(replica_id who, std::span<const version_vector::entry> theirs);
 
   const needs with_;
