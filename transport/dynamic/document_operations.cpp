@@ -42,6 +42,16 @@ void add_kinds(const document_contents& state, const std::string& base, const js
   for (const auto& each : value.items()) add_kinds(state, base, below / each.key(), each.value(), kinds);
 }
 
+bool has_kinds(const document_contents& state, operation_reader& in, const char* name) {
+  const json& kinds = in.member(name);
+  if (!kinds.is_object() || !std::ranges::all_of(kinds, &json::is_string))
+    in.refuse(name, R"(an object such as {"/tasks/t1": "map"})");
+  bool all = true;
+  for (const auto& each : kinds.items())
+    all &= each.value().get_ref<const std::string&>() == to_string(state.kind(each.key()));
+  return all;
+}
+
 json copy_with_kinds(const document_contents& state, const json_path& path) {
   json made{{"as", json::object()}, {"value", nullptr}};
   add_kinds(state, path.str(), {}, made["value"] = state.get(path), made["as"]);
@@ -196,6 +206,7 @@ any_object::outcome change_document(document& state, replica& me, operation_read
     in.refuse(
         "do",
         R"("set", "assign", "set_default", "insert", "erase", "take", "move", "reorder", "splice", "add", "patch" or "all")");
+  if (in.has("only_if") && !has_kinds(state, in, "only_if")) return {.existed = false};
   const path_use use = removes ? path_use::removal : what == "insert" ? path_use::insertion : path_use::other;
   const auto found = in.has("seen") ? follow_seen(state, in.string("path"), in.member("seen"), use)
                                     : json_path(in.string("path"));

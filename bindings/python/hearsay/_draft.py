@@ -2,8 +2,7 @@
 """A copy of a part of a document, whose changes become one update."""
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator
-from itertools import islice
+from collections.abc import Iterator
 from typing import Any
 
 from ._json_values import assignment, members_for, step
@@ -28,76 +27,59 @@ def _differ(a: object, b: object) -> bool:
     return a is not b and repr(members_for(a)) != repr(members_for(b))  # 1 is not 1.0
 
 
-def _assign(place: Place, before: Any, after: Any) -> Operation:
-    """Aims at the root or at the nearest element. An assignment to a dict that has been erased meanwhile would create it again."""
-    path = place.path
-    while path and not path.rpartition("/")[2].startswith("~@"):
-        path, _, last = path.rpartition("/")
-        key = last.replace("~1", "/").replace("~0", "~")
-        before, after = {key: before}, {key: after}
-    return place.at(path).operation("assign", **assignment(before, after))
-
-
-def _addition(place: Place, before: object, after: object) -> Operation | None:
-    """For `-=` on a counter, if the result is so small that an assignment would let the counter begin again."""
-    if not isinstance(before, DocumentCounter) or not isinstance(after, DocumentCounter) or after._added != int(after) - int(before):
+def _amount(before: object, after: object) -> int | None:
+    """What `+=` or `-=` has added to a counter. The assignment of a small result would let the counter begin again."""
+    if not isinstance(before, DocumentCounter) or not isinstance(after, DocumentCounter):
         return None
-    return place.operation("add", by=after._added) if abs(after._added) > abs(after) and place.ask("kind")["kind"] == "counter" else None
+    amount = int(after) - int(before)
+    return amount if amount == after._added and abs(after) < abs(amount) < 2**63 else None
 
 
 class Draft:
     """Recognizes the dicts and lists of the copy by their identity, so that each change reaches the element that was read."""
 
-    def __init__(self, place: Place, value: Any, ids: Any) -> None:
+    def __init__(self, place: Place, value: Any, ids: Any, guard: Operation) -> None:
         self.value = value
         self._place = place
+        # An assignment would create an erased record again, with only the changed fields. New records of a collection stay.
+        if isinstance(value, dict) and place.path and any(type(each) is not dict for each in value.values()):
+            guard = {"only_if": {place.path: "map"}}
+        self._guard = guard
         self._before = value.copy()
         self._parts: dict[Any, Draft] = {}
         names = self._names = [] if isinstance(value, dict) else ids_in(ids)
         for key, each in _entries(value):
             if type(each) in (dict, list):
                 steps, inner = (step(key), (ids or {}).get(key)) if isinstance(value, dict) else (f"/~@{names[key][0]}", names[key][1])
-                self._parts[key] = Draft(place.below(steps), each, inner)
+                self._parts[key] = Draft(place.below(steps), each, inner, guard)
 
     @staticmethod
     def of(place: Place) -> Draft:
         found = place.ask("draft")
         if "" in found["as"] or not isinstance(found["value"], (dict, list)):
             raise TypeError(f"only a dict or a list can be edited, and this is {found['value']!r}")
-        return Draft(place, kinded(found), found["ids"])
+        return Draft(place, kinded(found), found["ids"], {})
 
     def operations(self) -> Iterator[Operation]:
         members_for(self.value)  # refuses a value that contains itself
         return self._changes()
 
     def _changes(self) -> Iterator[Operation]:
-        if not isinstance(self.value, dict):
-            yield from self._element_changes()
-        elif changed := (yield from self._key_changes()):
-            yield _assign(self._place, *changed)
+        return self._key_changes() if isinstance(self.value, dict) else self._element_changes()
 
-    def _key_changes(self) -> Generator[Operation, None, tuple[dict[str, Any], dict[str, Any]] | None]:
-        """Yields the changes of lists and counters. Returns the keys that are left to assign, as they were and as they are."""
+    def _key_changes(self) -> Iterator[Operation]:
         before, after = self._before, self.value
-        old: dict[str, Any] = {}
-        new: dict[str, Any] = {}
         for key, part in self._parts.items():
-            if after.get(key) is not part.value:
-                before[key] = part._original()
-            elif isinstance(part.value, list):
+            if after.get(key) is part.value:
                 yield from part._changes()
-            elif changed := (yield from part._key_changes()):
-                old[key], new[key] = changed
+            else:
+                before[key] = part._original()
         keys = [key for key in {**before, **after} if key not in before or key not in after or _differ(before[key], after[key])]
-        for key in [key for key in keys if key in before and key in after]:
-            if addition := _addition(self._place.below(step(key)), before[key], after[key]):
-                keys.remove(key)
-                yield addition
-        if not keys and not old:
-            return None
-        # One unchanged field tells a record from a collection, whose new dicts would outlive its erase.
-        keys += islice((key for key in before if key not in self._parts and key in after and not _differ(before[key], after[key])), 1)
-        return old | {key: before[key] for key in keys if key in before}, new | {key: after[key] for key in keys if key in after}
+        amounts = {key: amount for key in keys if (amount := _amount(before.get(key), after.get(key)))}
+        yield from (self._place.below(step(key)).operation("add", by=amount, **self._guard) for key, amount in amounts.items())
+        if keys := [key for key in keys if key not in amounts]:
+            old, new = ({key: each[key] for key in keys if key in each} for each in (before, after))
+            yield self._place.operation("assign", **assignment(old, new), **self._guard)
 
     def _element_changes(self) -> Iterator[Operation]:
         after, sources = self.value, self._sources()
@@ -109,13 +91,16 @@ class Draft:
         before = {index: self._parts[index]._original() if index in self._parts else self._before[index] for index in gone}
         if len(after) == len(self._before) and all(each in (None, index) for index, each in enumerate(sources)):
             if gone and all(type(each) in (int, float) for each in after + self._before):  # a point wins or loses as a whole
-                yield _assign(self._place, self._before, after)
+                yield self._place.operation("assign", **assignment(self._before, after), **self._guard)
                 return
             for index in [each for each in gone if not isinstance(before[each], dict) or not isinstance(after[each], dict)
                           or before[each].get("id", 0) == after[each].get("id", 1)]:
                 sources[index] = index
                 place, old = self._element(index), before.pop(index)
-                yield _addition(place, old, after[index]) or _assign(place, old, after[index])
+                if amount := _amount(old, after[index]):
+                    yield place.operation("add", by=amount, only_if={place.path: "counter"})
+                else:
+                    yield place.operation("assign", **assignment(old, after[index]))
         yield from (self._element(index).operation("erase") for index in before)
         if kept != sorted(kept):
             yield self._place.operation("reorder", ids=[self._names[index][0] for index in kept])

@@ -220,6 +220,25 @@ def test_a_block_brings_back_no_part_of_a_record_that_was_erased_meanwhile(node,
     assert plan == {"a/b": {"y": {"done": True}}}
 
 
+@pytest.mark.parametrize("meanwhile", [None, hearsay.as_text("new")])
+def test_a_block_leaves_what_has_replaced_its_record(node, meanwhile):
+    plan = node.document("plan")
+    plan["a"] = {"tags": ["may"], "b": {"x": 1}}
+    with plan.edit() as draft:
+        draft["a"]["at"], draft["a"]["b"]["x"] = {"k": 1}, 5
+        plan["a"] = meanwhile
+    assert plan == {"a": meanwhile and "new"}
+
+
+def test_a_record_that_a_block_adds_outlives_the_erase_of_its_collection(node):
+    plan = node.document("plan")
+    plan["tasks"] = {"x": {"done": False}}
+    with plan.edit() as draft:
+        draft["tasks"]["y"], draft["tasks"]["x"]["done"] = {"done": False}, True
+        del plan["tasks"]
+    assert plan == {"tasks": {"y": {"done": False}}}
+
+
 def test_what_two_blocks_subtract_from_a_counter_adds_up(node, peer):
     plan, theirs = node.document("plan"), peer.document("plan")
     plan.update(stock=hearsay.as_counter(10), shelves=[hearsay.as_counter(10), "top"], gone={"n": hearsay.as_counter(10)})
