@@ -43,9 +43,16 @@ void add_kinds(const document_contents& state, const std::string& base, const js
 }
 
 bool has_kinds(const document_contents& state, operation_reader& in, const char* name) {
+  const auto is_kind = [](const json& each) {
+    for (int number = 0; each.is_string() && number <= static_cast<int>(json_kind::map); ++number) {
+      if (each.get_ref<const std::string&>() == to_string(static_cast<json_kind>(number))) return true;
+    }
+    return false;
+  };
   const json& kinds = in.member(name);
-  if (!kinds.is_object() || !std::ranges::all_of(kinds, &json::is_string))
-    in.refuse(name, R"(an object such as {"/tasks/t1": "map"})");
+  if (!kinds.is_object() || !std::ranges::all_of(kinds, is_kind))
+    in.refuse(name,
+              R"(an object such as {"/tasks/t1": "map"}, with kinds as the question "kind" names them)");
   bool all = true;
   for (const auto& each : kinds.items())
     all &= each.value().get_ref<const std::string&>() == to_string(state.kind(each.key()));

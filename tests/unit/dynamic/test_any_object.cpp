@@ -97,6 +97,19 @@ TEST_CASE("a typed handle and an any_object refer to the same object") {
   CHECK_THROWS_WITH(visits.as<common::map>(), "'visits' was opened with the kind counter, not map");
 }
 
+TEST_CASE("an operation of a document can depend on the kinds of paths") {
+  hearsay::node node(testing::quick_options());
+  any_object plan(node, kind::document, "plan");
+  const auto set_if = [&](int value, const json& kinds) {
+    plan.apply({{"do", "set"}, {"path", "/t/n"}, {"value", value}, {"only_if", kinds}});
+  };
+  set_if(1, {{"/t", "absent"}});
+  set_if(2, {{"/t", "map"}, {"/u", "map"}});
+  CHECK_THROWS_WITH(set_if(3, "/t"), Catch::Contains("only_if"));
+  CHECK_THROWS_WITH(set_if(4, {{"/t", "dict"}}), Catch::Contains("only_if"));
+  CHECK(plan.at("/t/n") == 1);
+}
+
 TEST_CASE("the message of a wrong operation names the member, its value and what is right") {
   hearsay::node node(testing::quick_options());
   any_object map(node, kind::map, "x"), text(node, kind::text, "x");
