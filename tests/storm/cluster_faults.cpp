@@ -189,13 +189,13 @@ void cluster::export_after_absence() {
 void cluster::interrupt_first_copy() {
   process &source = processes.front(), &copier = processes.at(1);
   if (lasting_ != 3 || machine_of(source).size() != 1 || source.disk == 0) return;
-  constexpr std::size_t bytes = 60'000;
-  add_ballast(source, bytes);
   settle();
   note(source.name, "ends during a first copy");
   for (process& each : processes) {
     if (&each != &source) replace(each, each.lasting);
   }
+  constexpr std::size_t bytes = 60'000;
+  add_ballast(source, bytes);
   network.set({.bytes_per_second = bytes / 10});
   start(copier);
   run(3s);
@@ -207,6 +207,8 @@ void cluster::interrupt_first_copy() {
   process& asking = job(0);
   start(asking);
   require(!run(2min, [&] { return asking.node->caught_up(); }), "a job catches up without the data");
+  heal();
+  add_ballast(source, 0);  // a node without users may have no room for it beside the workloads
   settle();
 }
 
