@@ -239,7 +239,8 @@ void assignment::write_map(const target& to, const json* before, const json& val
 void assignment::claim(const target& to, json_kind kind) {
   const path_store::markers old = state_.markers_of(to.old, kind);
   if (old.bases.empty() && old.claims.empty()) return draft_.mark(to, kind);
-  // If an erase has taken the base, and no copy has brought a seal, one marker of the claim becomes the base.
+  // The base may be on its way, or an erase has taken it and no copy has brought a seal.
+  if (old.bases.empty()) draft_.write_note(to, note::stand_in, tag_of(old.claims.front()));
   for (std::size_t i = old.bases.empty() ? 1 : 0; i < old.claims.size(); ++i) {
     // The claim of the creation stays, or an erase that overtakes this change would seem not to have seen it.
     if (old.bases.empty() || !is_first_content(old.claims[i])) draft_.remove(old.claims[i]);

@@ -9,8 +9,7 @@ void for_each_note(const path_store& store, slot_number x, note sort,
                    function_ref<void(dot, std::uint64_t)> f) {
   if (x == no_slot || !store[x].has_notes) return;
   store[store.find(x, notes_step())].items.for_each([&](dot which, const json_item& each) {
-    if (each.what() == json_item::integer && each.number() % note_sorts == static_cast<std::uint64_t>(sort))
-      f(which, each.number() / note_sorts);
+    if (is_note(each, sort)) f(which, each.number() / note_sorts);
   });
 }
 
@@ -24,6 +23,12 @@ std::optional<std::uint64_t> least_note(const path_store& store, slot_number x, 
 bool has_note(const path_store& store, slot_number x, note sort, dot which) noexcept {
   bool found = false;
   for_each_note(store, x, sort, [&](dot each, std::uint64_t) { found |= each == which; });
+  return found;
+}
+
+bool is_stand_in(const path_store& store, slot_number x, dot marker) noexcept {
+  bool found = false;
+  for_each_note(store, x, note::stand_in, [&](dot, std::uint64_t tag) { found |= tag == tag_of(marker); });
   return found;
 }
 

@@ -27,6 +27,8 @@ enum class note : std::uint8_t {
   witness,    ///< this map was not erased since a default has written content into it
   dismissal,  ///< the marker with this `tag_of` does not count: the map was erased, perhaps before it arrived
   lost_base,  ///< the erase of these sums follows one that has taken the base of their counter
+  stand_in,   ///< the marker with this `tag_of` was half of a claim, and is the base only while no other one
+              ///< is
 };
 
 inline constexpr std::uint64_t note_sorts = 16;
@@ -38,6 +40,9 @@ inline bool holds_notes(const path_store::node& of) noexcept {
 }
 inline json_item note_item(note sort, std::uint64_t number = 0) {
   return {json_item::integer, number * note_sorts + static_cast<std::uint64_t>(sort)};
+}
+inline bool is_note(const json_item& item, note sort) noexcept {
+  return item.what() == json_item::integer && item.number() % note_sorts == static_cast<std::uint64_t>(sort);
 }
 
 /// Calls `f(dot, number)` for the notes of one sort at a node.
@@ -62,6 +67,7 @@ inline std::optional<std::uint64_t> claimed_keys(const path_store& store, slot_n
 inline bool has_condition(const path_store& store, slot_number x, dot marker) noexcept {
   return has_note(store, x, note::condition, {marker.by, marker.counter + 1});
 }
+bool is_stand_in(const path_store& store, slot_number x, dot marker) noexcept;
 /// False if the path of a node is so long that one more step would exceed its limits.
 bool has_room_for_notes(const path_store& store, slot_number x) noexcept;
 

@@ -46,10 +46,11 @@ void path_store::remove(slot_number x, kinds which, bool with_place, bool with_s
     dot_sums(here.more->sums).cancel(seen, erased);
     delta.put(delta.reach(*this, x), erased);
   }
-  // The notes of the root concern the whole document. A veil stays while any kind does.
+  // The notes of the root concern the whole document. Veils and stand-ins stay while any kind does.
   if (here.has_notes && x != 0 && which.has(json_kind::map)) {
     (*this)[find(x, notes_step())].items.for_each([&](dot event, const json_item& each) {
-      if (which.bits == kinds().bits || each != note_item(note::veil)) seen.insert(event);
+      const bool lasts = each == note_item(note::veil) || is_note(each, note::stand_in);
+      if (which.bits == kinds().bits || !lasts) seen.insert(event);
     });
   }
   if (!which.has(json_kind::list) && !which.has(json_kind::map)) return;

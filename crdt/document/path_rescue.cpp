@@ -250,7 +250,12 @@ class rescuer {
     const bool is_copied = kind == json_kind::list && std::ranges::any_of(theirs.bases, [&](dot each) {
                              return is_own_seal(each) && is_new(each);
                            });
-    if ((has_base && !is_copied) || is_erased_with_element(x)) return;
+    // For a writer that has the real base, a stand-in is still half of a claim, which its `set` replaces.
+    const bool is_set =
+        std::ranges::any_of(theirs.claims, is_new) && std::ranges::none_of(theirs.bases, is_new) &&
+        std::ranges::all_of(mine.bases,
+                            [&](dot each) { return stays(each) || is_stand_in(state_, x, each); });
+    if ((has_base && !is_copied) || is_set || is_erased_with_element(x)) return;
     if (std::ranges::any_of(mine.claims, stays) || std::ranges::any_of(theirs.claims, is_new)) {
       if (!std::ranges::all_of(mine.bases, stays) && !has_note(state_, x, note::damaged)) {
         copy(x, kind, mine, kind != json_kind::counter);
@@ -409,8 +414,7 @@ class rescuer {
   // Returns the result of `seal`.
   std::uint64_t copy(slot_number x, json_kind kind, const path_store::markers& marked, bool with_dead_dots) {
     causal_context markers = veiled_characters(state_, x);
-    for (const dot each : marked.bases) markers.insert(each);
-    for (const dot each : marked.claims) markers.insert(each);
+    for_each_marker(state_, x, kind, [&](dot each) { markers.insert(each); });
     const causal_context content = state_.dots_of(x, kinds::only(kind)).minus(markers);
     const renaming names = names_for(x, kind);
     const std::uint64_t renamings = seal(x, kind, marked, names.salt);

@@ -90,6 +90,9 @@ path_store::markers path_store::markers_of(slot_number x, json_kind kind) const 
       ++each;
     }
   }
+  const auto stands_in = [&](dot each) { return is_stand_in(*this, x, each); };
+  if (!std::ranges::all_of(found.bases, stands_in))
+    found.bases.erase(std::remove_if(found.bases.begin(), found.bases.end(), stands_in), found.bases.end());
   return found;
 }
 

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
+#include <fmt/ranges.h>
+
 #include <string>
 #include <vector>
 
@@ -190,6 +192,44 @@ TEST_CASE("document: a container that has missed one repair gets the next one") 
   both.meet();
   both.a.erase(both.alice, "/l"), both.b.set(both.bob, "/l", {"b", "c"});
   CHECK(both.met()["l"] == json{"b", "c"});
+}
+
+// Alice creates a list or a text, Bob adds "b" with a `set`, and Cem saves what he gets of that.
+struct overtaken_creation : two {
+  overtaken_creation() {
+    b.merge(creation = a.set(alice, "/k", value_of("a")));
+    c.merge(by_bob = b.set(bob, "", {{"k", value_of("ab")}}));
+    by_cem = c.set(cem, "", c.get());
+  }
+  json value_of(const std::string& letters) const {
+    std::vector<std::string> all;
+    for (const char each : letters) all.emplace_back(1, each);
+    return is_text ? as_text(fmt::format("{} ", fmt::join(all, " "))) : json(all);
+  }
+  json shown(const std::string& letters) const {
+    document alone;
+    replica me;
+    return alone.set(me, "/k", value_of(letters)), alone.get();
+  }
+
+  const bool is_text = GENERATE(false, true);
+  replica cem{replica_id{3}};
+  document c, creation, by_bob, by_cem;
+};
+
+TEST_CASE_METHOD(overtaken_creation, "document: a set is no erase for a replica that lacks the creation") {
+  if (GENERATE(false, true)) c.set(cem, "", c.get());
+  CHECK(merge_and_repair(c, b.set(bob, "", {{"k", value_of("a")}})).is_bottom());
+  merge_and_repair(c, creation);
+  CHECK(c.get() == shown("a"));
+}
+
+TEST_CASE_METHOD(overtaken_creation, "document: a set that lacked the creation prevents no repair") {
+  b.merge(by_cem);
+  a.erase(alice, "/k");
+  CHECK(met() == shown("ab"));
+  a.erase(alice, "/k");
+  CHECK(met() == json::object());
 }
 
 struct card {
