@@ -54,6 +54,19 @@ byte_edit widened(std::string_view old, std::string_view fresh, byte_edit edit) 
 
 bool only_adds_or_removes(const byte_edit& edit) { return edit.from == edit.to || edit.inserted.empty(); }
 
+// Moves an insertion or a removal to whole words, if that gives the same text. Removing "e th" from "the
+// thing" would leave "th" when somebody else removes the second word.
+byte_edit aligned(std::string_view old, std::string_view fresh, byte_edit edit) {
+  const std::string_view longer = edit.inserted.empty() ? old : fresh;
+  const std::size_t removed = edit.to - edit.from, size = removed + edit.inserted.size();
+  for (std::size_t from = edit.from; edit.from - from <= longest_word; --from) {
+    if (!is_within_word(longer, from) && !is_within_word(longer, from + size))
+      return {from, from + removed, fresh.substr(from, edit.inserted.size())};
+    if (from == 0 || longer[from - 1] != longer[from + size - 1]) break;
+  }
+  return edit;
+}
+
 }  // namespace
 
 std::vector<std::string_view> words_of(std::string_view text) {
@@ -101,7 +114,7 @@ std::optional<std::vector<piece_edit>> shortest_script(piece_span a, piece_span 
 std::optional<std::vector<byte_edit>> shortest_edits(std::string_view old, std::string_view fresh) {
   byte_edit all = trimmed(old, {0, old.size(), fresh});
   if (old == fresh) return std::vector<byte_edit>();
-  if (only_adds_or_removes(all)) return std::vector{all};
+  if (only_adds_or_removes(all)) return std::vector{aligned(old, fresh, all)};
   all = widened(old, fresh, all);
   const auto a = words_of(old.substr(all.from, all.to - all.from)), b = words_of(all.inserted);
   const auto script = shortest_script(a, b);

@@ -170,6 +170,14 @@ TEST_CASE("document: two changes of one word make no third word") {
   CHECK_THAT(both.met()["t"].get<std::string>(), Catch::Contains("200") && Catch::Contains("150"));
 }
 
+TEST_CASE("document: a word that begins like the next one is removed or added as a whole") {
+  two both({{"t", as_text("drink the thé now")}});
+  const bool removes = GENERATE(true, false);
+  both.a.assign(both.alice, "/t", removes ? "drink thé now" : "drink the thin thé now");
+  both.b.assign(both.bob, "/t", "drink the now");
+  CHECK(both.met()["t"] == (removes ? "drink now" : "drink the thin now"));
+}
+
 TEST_CASE("document: a record with another id is another element") {
   two both({{"l", parsed(R"([{"id":"water"},{"id":"rent"}])")}});
   const auto swap = [](document& x, replica& me) {
