@@ -15,6 +15,8 @@
 namespace hearsay::detail::undoing {
 namespace {
 
+using nlohmann::json;
+
 path_step step_for(const route::token& token) {
   return token.is_id() ? path_step::of(token.id) : path_step{false, view_of(token.text)};
 }
@@ -57,10 +59,10 @@ class revival {
       const auto is_copied = [](const picture& each) {
         return each.kind > json_kind::scalar && each.kind < json_kind::map;
       };
-      if (std::ranges::any_of(old.children, is_copied)) {
-        // A concurrent change of a field keeps its own note, for an erase that sees only this undo.
-        if (change_.write_note(to, note::condition)) change_.add_note(to, note::record, 0);
-      }
+      // The notes of others stay: another undo needs its condition, and a concurrent change of a field needs
+      // its record note for an erase that sees only this undo.
+      if (std::ranges::any_of(old.children, is_copied) && draft::has_room_for_notes(to))
+        change_.add_note(to, note::condition, 0), change_.add_note(to, note::record, 0);
     }
     return std::ranges::all_of(old.children, [&](const picture& each) {
       const route key{json_path('/' + each.step)};

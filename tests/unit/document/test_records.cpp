@@ -170,6 +170,23 @@ TEST_CASE("document: the erase of an undo leaves no field that was set beside th
   CHECK(both.met() == json::object());
 }
 
+TEST_CASE("document: after two undos of erases, the undo of its creation removes a whole record") {
+  two both({{"other", 1}});
+  document_history mine, theirs;
+  const auto step = [&](const document& delta) { return mine.end_step(), delta; };
+  both.b.merge(step(mine.set(both.a, both.alice, "/t", {{"tags", {"may"}}, {"title", "Rome"}})));
+  theirs.erase(both.b, both.bob, "/t");
+  const document undo = theirs.undo(both.b, both.bob);
+  step(mine.erase(both.a, both.alice, "/t")), mine.undo(both.a, both.alice);
+  step(mine.erase(both.a, both.alice, "/t"));  // with the copy that Bob's undo has made, too
+  both.a.merge(undo);
+  REQUIRE_FALSE(both.a.contains("/t"));
+  mine.undo(both.a, both.alice);
+  REQUIRE(both.a.get("/t") == json{{"tags", {"may"}}, {"title", "Rome"}});
+  mine.undo(both.a, both.alice);
+  CHECK(both.a.get() == json{{"other", 1}});
+}
+
 TEST_CASE("document: the erase of a set that has overtaken an undo leaves no empty record") {
   const json record{{"title", "Rome"}, {"at", {{"x", 1}}}};
   two both({{"t", record}});
