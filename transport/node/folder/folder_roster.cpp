@@ -11,6 +11,8 @@
 
 #include <hearsay/node/detail/machine_names.hpp>
 
+#include "transport/system/system.hpp"
+
 namespace hearsay::transport {
 namespace {
 
