@@ -231,7 +231,7 @@ class rescuer {
   }
 
   void judge(slot_number x, json_kind kind) {
-    const path_store::markers mine = state_.markers_of(x, kind);
+    path_store::markers mine = state_.markers_of(x, kind);
     const slot_number other = delta_.find(state_, x);
     const path_store::markers theirs =
         other != no_slot ? delta_.markers_of(other, kind) : path_store::markers();
@@ -250,13 +250,20 @@ class rescuer {
     const bool is_copied = kind == json_kind::list && std::ranges::any_of(theirs.bases, [&](dot each) {
                              return is_own_seal(each) && is_new(each);
                            });
-    // For a writer that has the real base, a stand-in is still half of a claim, which its `set` replaces.
+    // For a writer that knows of no stand-in, it is still half of a claim, which its `set` replaces.
+    const bool has_new_claim = std::ranges::any_of(theirs.claims, is_new);
     const bool is_set =
-        std::ranges::any_of(theirs.claims, is_new) && std::ranges::none_of(theirs.bases, is_new) &&
-        std::ranges::all_of(mine.bases,
-                            [&](dot each) { return stays(each) || is_stand_in(state_, x, each); });
+        has_new_claim && std::ranges::none_of(theirs.bases, is_new) &&
+        std::ranges::all_of(mine.bases, [&](dot each) {
+          return stays(each) || (is_stand_in(state_, x, each) && !is_stand_in(delta_, other, each));
+        });
     if ((has_base && !is_copied) || is_set || is_erased_with_element(x)) return;
-    if (std::ranges::any_of(mine.claims, stays) || std::ranges::any_of(theirs.claims, is_new)) {
+    // After such a `set`, only the end of its claim can show an erase.
+    if (mine.bases.empty() && has_note(state_, x, note::stand_in)) {
+      const auto ended = std::ranges::find_if_not(mine.claims, stays);
+      if (ended != mine.claims.end()) mine.bases.push_back(*ended);
+    }
+    if (std::ranges::any_of(mine.claims, stays) || has_new_claim) {
       if (!std::ranges::all_of(mine.bases, stays) && !has_note(state_, x, note::damaged)) {
         copy(x, kind, mine, kind != json_kind::counter);
         repeat_claims(state_, x, x, kind), repeat_claims(delta_, other, x, kind);

@@ -232,6 +232,28 @@ TEST_CASE_METHOD(overtaken_creation, "document: a set that lacked the creation p
   CHECK(met() == json::object());
 }
 
+TEST_CASE_METHOD(overtaken_creation, "document: a set that lacked the creation outlives a set and an erase") {
+  merge_and_repair(c, b.set(bob, "", b.get()));
+  merge_and_repair(c, b.erase(bob, "/k"));
+  const json kept = c.get();
+  CHECK_THAT(kept.dump(), Catch::Contains("b"));
+
+  // The copy shows the next erase, too.
+  merge_and_repair(b, c);
+  c.set(cem, "", kept);
+  merge_and_repair(c, b.erase(bob, "/k"));
+  CHECK(c.get() == kept);
+}
+
+TEST_CASE_METHOD(overtaken_creation, "document: an erase is no set because its state has one") {
+  replica dan{replica_id{4}};
+  document d = by_bob;
+  b.erase(bob, "/k");
+  b.merge(by_cem), b.merge(d.set(dan, "", d.get()));
+  merge_and_repair(c, b);
+  CHECK_THAT(c.get().dump(), Catch::Contains("b"));
+}
+
 struct card {
   text title;
   or_counter votes;
