@@ -213,10 +213,10 @@ any_object::outcome change_document(document& state, replica& me, operation_read
     in.refuse(
         "do",
         R"("set", "assign", "set_default", "insert", "erase", "take", "move", "reorder", "splice", "add", "patch" or "all")");
+  const std::string& named = in.string("path");
   if (in.has("only_if") && !has_kinds(state, in, "only_if")) return {.existed = false};
   const path_use use = removes ? path_use::removal : what == "insert" ? path_use::insertion : path_use::other;
-  const auto found = in.has("seen") ? follow_seen(state, in.string("path"), in.member("seen"), use)
-                                    : json_path(in.string("path"));
+  const auto found = in.has("seen") ? follow_seen(state, named, in.member("seen"), use) : json_path(named);
   if (!found) return in.require_no_others(), any_object::outcome{.existed = false};
   const json_path& path = *found;
   result.existed = state.contains(path);

@@ -107,6 +107,7 @@ TEST_CASE("an operation of a document can depend on the kinds of paths") {
   set_if(2, {{"/t", "map"}, {"/u", "map"}});
   CHECK_THROWS_WITH(set_if(3, "/t"), Catch::Contains("only_if"));
   CHECK_THROWS_WITH(set_if(4, {{"/t", "dict"}}), Catch::Contains("only_if"));
+  CHECK_THROWS_WITH(plan.apply({{"do", "erase"}, {"only_if", {{"/u", "map"}}}}), Catch::Contains("path"));
   CHECK(plan.at("/t/n") == 1);
 }
 
