@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from ._json_values import assignment, members_for, step
-from ._place import DocumentCounter, Operation, Place, kinded
+from ._place import DocumentCounter, DocumentText, Operation, Place, kinded
 
 
 def ids_in(entries: list[Any]) -> list[tuple[str, Any]]:
@@ -35,6 +35,10 @@ def _amount(before: object, after: object) -> int | None:
     return amount if amount == after._added and abs(after) < abs(amount) < 2**63 else None
 
 
+def _addition(counter: Place, amount: int) -> Operation:
+    return counter.operation("add", by=amount, only_if={counter.path: "counter"})
+
+
 class Draft:
     """Recognizes the dicts and lists of the copy by their identity, so that each change reaches the element that was read."""
 
@@ -58,11 +62,22 @@ class Draft:
         found = place.ask("draft")
         if "" in found["as"] or not isinstance(found["value"], (dict, list)):
             raise TypeError(f"only a dict or a list can be edited, and this is {found['value']!r}")
-        return Draft(place, kinded(found), found["ids"], {})
+        guard = {"only_if": {place.path: "list"}} if isinstance(found["value"], list) else {}
+        return Draft(place, kinded(found), found["ids"], guard)
 
     def operations(self) -> Iterator[Operation]:
         members_for(self.value)  # refuses a value that contains itself
+        self._keep_kinds()
         return self._changes()
+
+    def _keep_kinds(self) -> None:
+        """A field stays a counter or a text after `+=`, also if its dict is written again in another place."""
+        for part in self._parts.values():
+            part._keep_kinds()
+        if isinstance(self.value, dict):
+            for key, each in self.value.items():
+                if isinstance(each, (DocumentCounter, DocumentText)) and type(self._before.get(key)) is type(each):
+                    each._keeps_kind = True
 
     def _changes(self) -> Iterator[Operation]:
         return self._key_changes() if isinstance(self.value, dict) else self._element_changes()
@@ -76,7 +91,7 @@ class Draft:
                 before[key] = part._original()
         keys = [key for key in {**before, **after} if key not in before or key not in after or _differ(before[key], after[key])]
         amounts = {key: amount for key in keys if (amount := _amount(before.get(key), after.get(key)))}
-        yield from (self._place.below(step(key)).operation("add", by=amount, **self._guard) for key, amount in amounts.items())
+        yield from (_addition(self._place.below(step(key)), amount) for key, amount in amounts.items())
         if keys := [key for key in keys if key not in amounts]:
             old, new = ({key: each[key] for key in keys if key in each} for each in (before, after))
             yield self._place.operation("assign", **assignment(old, new), **self._guard)
@@ -98,7 +113,7 @@ class Draft:
                 sources[index] = index
                 place, old = self._element(index), before.pop(index)
                 if amount := _amount(old, after[index]):
-                    yield place.operation("add", by=amount, only_if={place.path: "counter"})
+                    yield _addition(place, amount)
                 else:
                     yield place.operation("assign", **assignment(old, after[index]))
         yield from (self._element(index).operation("erase") for index in before)

@@ -87,6 +87,7 @@ class _Read:
 
     _origin: Place | None = None
     _added: Any = None
+    _keeps_kind = False  # a sum is a plain value otherwise
 
     def _place(self) -> Place:
         if self._origin is None:
@@ -99,7 +100,7 @@ class DocumentText(_Read, str):
 
     @property
     def _typed(self) -> Typed | str:
-        return Typed("text", str(self)) if self._added is None else str(self)
+        return Typed("text", str(self)) if self._added is None or self._keeps_kind else str(self)
 
     def splice(self, position: int, count: int, characters: str = "") -> None:
         """Replaces `count` characters of the text in the document, from a position on."""
@@ -119,7 +120,7 @@ class DocumentCounter(_Read, int):
 
     @property
     def _typed(self) -> Typed | int:
-        return Typed("counter", int(self)) if self._added is None else int(self)
+        return Typed("counter", int(self)) if self._added is None or self._keeps_kind else int(self)
 
     def add(self, amount: SupportsIndex = 1) -> int:
         """Adds to the counter in the document, and returns the new number."""

@@ -254,6 +254,42 @@ def test_what_two_blocks_subtract_from_a_counter_adds_up(node, peer):
     until(lambda: plan == theirs == {"stock": -2, "shelves": [-2, "top"]})
 
 
+def test_a_block_subtracts_only_from_a_counter_that_is_still_there(node):
+    plan = node.document("plan")
+    plan.update(tea=hearsay.as_counter(10), milk=hearsay.as_counter(10))
+    with plan.edit() as draft:
+        draft["tea"] -= 6
+        draft["milk"] -= 6
+        draft["order"] = "paid"
+        del plan["tea"], plan["milk"]
+        plan["milk"] = 20
+    assert plan == {"milk": 20, "order": "paid"}
+
+
+def test_a_block_for_a_point_brings_back_no_part_of_its_erased_record(node):
+    plan = node.document("plan")
+    plan["card"] = {"title": "milk", "at": [1, 2]}
+    with plan["card"]["at"].edit() as point:
+        point[0] = 5
+        del plan["card"]
+    assert plan == {}
+
+
+def test_a_record_that_a_block_changes_and_moves_keeps_its_counters_and_texts(node):
+    plan = node.document("plan")
+    plan.update(done=[], todo=[{"votes": hearsay.as_counter(1), "note": hearsay.as_text("Hi")}])
+    with plan.edit() as draft:
+        card = draft["todo"].pop()
+        card["votes"] += 1
+        card["note"] += "!"
+        card["next"] = card["votes"] + 1
+        draft["done"].append(card)
+    moved = plan["done"][0]
+    moved["votes"].add(5)
+    moved["note"].splice(0, 2, "Ho")
+    assert moved == {"votes": 7, "note": "Ho!", "next": 3} and type(moved["next"]) is int
+
+
 def test_a_loop_may_replace_its_list(node):
     plan = node.document("plan")
     for order, wanted in ((iter, [1, 2, 3]), (reversed, [3, 2, 1])):
