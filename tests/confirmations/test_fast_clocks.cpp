@@ -157,6 +157,23 @@ TEST_CASE("the processes of a shared folder do not confirm the time of their mac
   CHECK(all.count_at(0) == 1);
 }
 
+TEST_CASE("the status of a new process does not take old updates for ones that are on their way") {
+  site all(2);
+  all.crash(1);
+  for (int user = 2; user < 5'000; ++user) all.log_in(0, user);
+  all.run_for(10min);
+  all.crash(0);
+  all.restart_with_data(1, all.options);
+  all.run_for(10s);
+  for (const std::size_t from : {0U, 2U}) all.set(from, 1, {.bytes_per_second = 20'000});
+  all.restart_with_data(0, all.options);
+  const std::size_t asked = GENERATE(false, true) ? all.add_process(0) : 0;
+  for (int left = 3; left > 0; --left) CHECK_FALSE(all.is_safe_to_stop(asked));
+  REQUIRE(all.count_at(1) < all.count_at(0));
+  all.run_for(1min);
+  CHECK(all.is_safe_to_stop(asked));
+}
+
 TEST_CASE("the status of a new process of a folder looks at the other machines, and not at its keeper") {
   site all(2);
   CHECK(all.is_safe_to_stop(all.add_process(0)));

@@ -215,7 +215,11 @@ void cluster::interrupt_first_copy() {
 // Waits until the status says that nothing exists only at this node.
 void cluster::switch_off(process& at) {
   const moment call = judge.now();
-  run(1s);  // the status leaves out the updates of the last second
+  if (at.disk != 0 && draw.one_in(2)) {
+    start(at);  // a new process cannot tell the age of what it has loaded
+  } else {
+    run(1s);  // the status leaves out the updates of the last second
+  }
   const bool safe = within(20s, [&] {
     at.node->begin_survey(now());
     run(250ms);
@@ -227,7 +231,7 @@ void cluster::switch_off(process& at) {
   note(at.name, "may be switched off");
   copies heirs = heirs_since(call, at, true);
   heirs.erase(at.disk);
-  judge.confirm(at.memory, 0, call, {promise::held_by::some, heirs, false});
+  judge.confirm(at.memory, at.disk, call, {promise::held_by::some, heirs, false});
 }
 
 void cluster::operate(const std::function<void()>& meanwhile) {

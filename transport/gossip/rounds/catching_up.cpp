@@ -159,6 +159,7 @@ void catching_up::ask(const source_facts& is, instant now) {
 
 void catching_up::tick(instant now) {
   with_.joining.check();
+  if (with_.joining.done()) joined_at_ = std::min(joined_at_, now);
   with_.rejoining.tick(now);
   const bool serves = role_rules(with_.options).starts_caught_up;
   if (serves) {

@@ -60,6 +60,8 @@ class catching_up {
 
   /// True if the node has caught up. Except for a server, that stays true.
   bool done() const { return done_; }
+  /// When the node had loaded its storage and joined, or `instant::max()` until then.
+  instant joined_at() const { return joined_at_; }
   /// For the probe of a load balancer. Also true for a node without seeds, and for one that has found nobody
   /// to catch up with for `ready_patience`.
   bool is_ready(instant now);
@@ -82,6 +84,7 @@ class catching_up {
 
   const needs with_;
   const instant started_;
+  instant joined_at_ = instant::max();
   source_verdict verdict_;
   std::map<replica_id, source> sources_;  // of the peers in the verdict
   std::optional<goal> first_copy_;  // of the first peer with data, which may leave before it is a source

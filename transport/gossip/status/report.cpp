@@ -201,7 +201,9 @@ engine_status status_of(const reported_parts& node, const membership::members& m
   node.group ? others.add_members(members) : others.add_peers();
   others.judge_clocks();
   const instant shared = others.shared_until();
-  node.usage.report(all, shared > now - on_their_way ? instant::max() : shared, now);
+  // What a new process has just loaded or copied can be of any age.
+  const instant recent = std::max(now - on_their_way, node.catching_up.joined_at());
+  node.usage.report(all, shared > recent ? instant::max() : shared, now);
   return all;
 }
 
