@@ -37,6 +37,12 @@ std::optional<std::int64_t> amount_of(const json& value) {
   return fits ? std::optional(value.get<std::int64_t>()) : std::nullopt;
 }
 
+// Whether the program has created a text or a counter where somebody else has made one meanwhile. The two are
+// joined, as if they had been concurrent.
+bool is_second(const json* before, const json& value, json_kind kind) {
+  return before != nullptr && before->is_discarded() && is_wrapped(value, kind);
+}
+
 // The sums of a counter would overflow after a few such numbers.
 bool is_huge(const json& number) { return number.is_number() && std::abs(number.get<double>()) > 0x1p53; }
 
@@ -252,7 +258,8 @@ void assignment::write_text(const target& to, const json* before, const json& va
   const shown_text text(state_, to.old);
   const std::string now = text.str();
   const std::string_view wanted = characters_of(value).value_or("");
-  const auto read = before != nullptr ? characters_of(*before) : std::nullopt;
+  auto read = before != nullptr ? characters_of(*before) : std::nullopt;
+  if (is_second(before, value, json_kind::text) && wanted != now) read = "";
   if (!count_characters(wanted)) return draft_.fill(to, as_text(wanted));  // throws
   if (text->empty() && read.value_or("").empty()) {
     if (!again && wanted.empty()) return;
@@ -283,7 +290,8 @@ void assignment::write_counter(const target& to, const json* before, const json&
   using total = dot_sums::total;
   const total now = state_[to.old].more ? state_[to.old].more->sums.sum() : 0,
               wanted = amount_of(value).value_or(0);
-  const auto read = before != nullptr ? amount_of(*before) : std::nullopt;
+  auto read = before != nullptr ? amount_of(*before) : std::nullopt;
+  if (is_second(before, value, json_kind::counter)) read = 0;
   const total step = wanted - (read ? total(*read) : now), result = now + step;
   const auto size = [](total amount) { return amount < 0 ? total(0) - amount : amount; };
   const auto fits = [&](total amount) {

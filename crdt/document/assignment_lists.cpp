@@ -166,7 +166,7 @@ void assignment::write_elements(const target& to, const std::vector<slot_number>
     }
     in_order[j] || !was_read ? plan.pass(at) : plan.move(at);
     const json* const earlier = before == nullptr ? nullptr : was_read ? &read[source[j]] : &unseen();
-    if (earlier != nullptr || !holds(now[at], wanted[j]))
+    if ((before != nullptr && was_read) || !holds(now[at], wanted[j]))
       write(draft_.child(to, now[at], j), earlier, wanted[j], false);
   }
   plan.finish(draft_, to);

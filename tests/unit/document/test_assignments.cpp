@@ -386,4 +386,24 @@ TEST_CASE("document: the bytes of first content never change") {
         "016100");
 }
 
+TEST_CASE_METHOD(two, "document: assign joins a new counter or text with one that has arrived meanwhile") {
+  const json before = a.get();
+  a.set(bob, "/nut", {{"sold", as_counter(40)}, {"note", as_text("by Bob. ")}, {"name", as_text("Nut")}});
+  const int sold = GENERATE(0, 1, 40);
+  const std::string note = GENERATE("", "by Alice. ");
+  a.assign(alice, "", before,
+           {{"nut", {{"sold", as_counter(sold)}, {"note", as_text(note)}, {"name", as_text("Nut")}}}});
+  CHECK(a.get("/nut/sold") == 40 + sold);
+  CHECK((a.get("/nut/note") == note + "by Bob. " || a.get("/nut/note") == "by Bob. " + note));
+  CHECK(a.get("/nut/name") == "Nut");
+}
+
+TEST_CASE_METHOD(two, "document: assign takes an equal new element for the one that has arrived meanwhile") {
+  a.set(alice, "/l", json::array());
+  const json before = a.get(), card = {{"id", 1}, {"votes", as_counter(3)}};
+  a.insert(bob, "/l/-", card);
+  a.assign(alice, "", before, {{"l", {card}}});
+  CHECK(a.get("/l") == json{{{"id", 1}, {"votes", 3}}});
+}
+
 }  // namespace assignments_test
