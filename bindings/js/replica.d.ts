@@ -268,7 +268,7 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   set(path: string, value: unknown): void;
   /**
    * Like `set`, but writes only what differs, and atoms keep their kind, too. With the value that you have read `before`, it writes only your
-   * changes to that, and so undoes nothing that has arrived since.
+   * changes to that, which merge with what has arrived since.
    */
   assign(path: string, value: unknown, before?: unknown): void;
   /** Writes a value only where nothing is. Every other write wins against it, and equal defaults count once, so it need not wait for `ready`. */

@@ -37,12 +37,6 @@ std::optional<std::int64_t> amount_of(const json& value) {
   return fits ? std::optional(value.get<std::int64_t>()) : std::nullopt;
 }
 
-// Whether the program has created a text or a counter where somebody else has made one meanwhile. The two are
-// joined, as if they had been concurrent.
-bool is_second(const json* before, const json& value, json_kind kind) {
-  return before != nullptr && before->is_discarded() && is_wrapped(value, kind);
-}
-
 // The sums of a counter would overflow after a few such numbers.
 bool is_huge(const json& number) { return number.is_number() && std::abs(number.get<double>()) > 0x1p53; }
 
@@ -75,6 +69,12 @@ json added_records(const json& before, const json& value, std::size_t levels) {
 const json& assignment::unseen() {
   static const auto& none = *new json(json::value_t::discarded);
   return none;
+}
+
+// Whether the program has created a text or a counter where somebody else has made one meanwhile. The result
+// is the same as if the two had been concurrent.
+bool assignment::is_second(const json* before, const json& value) const {
+  return before != nullptr && (before->is_discarded() || before->is_null()) && value.is_binary() && !in_twin_;
 }
 
 // Whether writing the value would change neither the value of the node nor a kind.
@@ -259,7 +259,9 @@ void assignment::write_text(const target& to, const json* before, const json& va
   const std::string now = text.str();
   const std::string_view wanted = characters_of(value).value_or("");
   auto read = before != nullptr ? characters_of(*before) : std::nullopt;
-  if (is_second(before, value, json_kind::text) && wanted != now) read = "";
+  if (is_second(before, value) && wanted != now &&
+      !is_untouched(state_, to.old, kinds::only(json_kind::text)))
+    read = first_.has_created(to, value) ? wanted : "";
   if (!count_characters(wanted)) return draft_.fill(to, as_text(wanted));  // throws
   if (text->empty() && read.value_or("").empty()) {
     if (!again && wanted.empty()) return;
@@ -291,7 +293,7 @@ void assignment::write_counter(const target& to, const json* before, const json&
   const total now = state_[to.old].more ? state_[to.old].more->sums.sum() : 0,
               wanted = amount_of(value).value_or(0);
   auto read = before != nullptr ? amount_of(*before) : std::nullopt;
-  if (is_second(before, value, json_kind::counter)) read = 0;
+  if (is_second(before, value)) read = default_amount(state_, to.old);
   const total step = wanted - (read ? total(*read) : now), result = now + step;
   const auto size = [](total amount) { return amount < 0 ? total(0) - amount : amount; };
   const auto fits = [&](total amount) {

@@ -50,6 +50,7 @@ class assignment {
   void claim(const target& to, json_kind kind);
 
   static const nlohmann::json& unseen();
+  bool is_second(const json* before, const json& value) const;
   bool holds(slot_number x, const json& value) const;
   std::vector<std::size_t> find(const std::vector<slot_number>& now, const json& values) const;
 
@@ -57,6 +58,7 @@ class assignment {
   const path_store& state_;
   first_content first_;
   bool assigns_, keeps_;
+  bool in_twin_ = false;  // within an element that the program and somebody else have both inserted
 };
 
 }  // namespace hearsay::detail

@@ -166,8 +166,11 @@ void assignment::write_elements(const target& to, const std::vector<slot_number>
     }
     in_order[j] || !was_read ? plan.pass(at) : plan.move(at);
     const json* const earlier = before == nullptr ? nullptr : was_read ? &read[source[j]] : &unseen();
-    if ((before != nullptr && was_read) || !holds(now[at], wanted[j]))
+    // Both may have moved the same element here, so its counters and texts must not count twice.
+    const bool outer = std::exchange(in_twin_, in_twin_ || !was_read);
+    if (earlier != nullptr || !holds(now[at], wanted[j]))
       write(draft_.child(to, now[at], j), earlier, wanted[j], false);
+    in_twin_ = outer;
   }
   plan.finish(draft_, to);
 }

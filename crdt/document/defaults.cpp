@@ -20,11 +20,6 @@ causal_context defaults_among(const causal_context& dots) {
   return found;
 }
 
-bool is_untouched(const path_store& store, slot_number x, kinds which) {
-  const causal_context dots = store.dots_of(x, which);
-  return dots == defaults_among(dots);
-}
-
 // Whether a writer that is no default has made a container of this kind here. Two maps merge by key.
 bool has_rival_base(const path_store& store, slot_number x, json_kind kind) {
   return kind != json_kind::map && !std::ranges::all_of(store.markers_of(x, kind).bases, is_default);
@@ -79,6 +74,20 @@ void veil_default(const path_store& store, const causal_context& seen, slot_numb
 }
 
 }  // namespace
+
+bool is_untouched(const path_store& store, slot_number x, kinds which) {
+  const causal_context dots = store.dots_of(x, which);
+  return dots == defaults_among(dots);
+}
+
+std::int64_t default_amount(const path_store& store, slot_number x) {
+  if (!store[x].more) return 0;
+  tally_totals found;
+  store[x].more->sums.for_each([&](dot which, const tally& each) {
+    if (is_default(which)) found.add(each);
+  });
+  return static_cast<std::int64_t>(found.value);
+}
 
 bool is_hollow(const path_store& store, slot_number x, dot marker) noexcept {
   bool hollow = false;

@@ -20,6 +20,10 @@ inline dot veil_of(dot event) noexcept { return {event.by, event.counter | std::
 inline bool is_veiled(const path_store& store, slot_number x, dot event) noexcept {
   return has_note(store, x, note::veil, veil_of(event));
 }
+/// Whether only defaults have written the content of these kinds at a node.
+bool is_untouched(const path_store& store, slot_number x, path_store::kinds which);
+/// What defaults contribute to the counter at a node.
+std::int64_t default_amount(const path_store& store, slot_number x);
 /// Whether a default has marked a map whose content was erased with an earlier version of that default.
 bool is_hollow(const path_store& store, slot_number x, dot marker) noexcept;
 /// The kinds that have markers at a node, but only veiled ones.

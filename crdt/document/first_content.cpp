@@ -100,6 +100,15 @@ void first_content::fill_empty(const draft::target& to, const json& value) {
   write_sequence(content_hash(value, true), to, value);
 }
 
+bool first_content::has_created(const draft::target& at, const json& text) {
+  const auto bases = draft_.state().markers_of(at.old, json_kind::text).bases;
+  std::uint64_t hash = content_hash(text, true);
+  for (std::uint64_t repeat = 1; repeat <= most_repeats; hash = stable_hash(repeat++, hash)) {
+    if (std::ranges::count(bases, writer_for(at, hash), &dot::by) != 0) return true;
+  }
+  return false;
+}
+
 void first_content::write_sequence(std::uint64_t hash, const draft::target& to, const json& value) {
   if (to.steps < 2 || to.step.is_element) return write_as(writer_for(to, hash), to, value);
   // The copies of two repetitions under one writer could each declare the other one dead.

@@ -25,6 +25,8 @@ class first_content {
   void create(const draft::target& to, const nlohmann::json& value, const causal_context& replaced = {});
   /// The same for a list or a text that is there, and empty. Numbers that two replicas put into it all stay.
   void fill_empty(const draft::target& to, const nlohmann::json& value);
+  /// Whether the text that is there has begun with the same characters, where nothing else was.
+  bool has_created(const draft::target& at, const nlohmann::json& text);
   /// Writes an element with the place of another one, which the change erases. Returns false if the replica
   /// has to write it.
   bool create_in_place_of(slot_number element, const nlohmann::json& value);

@@ -117,8 +117,8 @@ class document : public causal<document, document_contents> {
   /// Like `set`, but writes only what differs, and every text, counter and atom keeps its kind. Use it to
   /// save the whole state of a program.
   document assign(replica& by, const json_path& path, const json& value);
-  /// Makes the changes that lead from `before` to `value`. So a copy that was read earlier undoes nothing
-  /// that has arrived since. Changes of an erased element, or of an erased record below `path`, are dropped.
+  /// Makes the changes that lead from `before` to `value`. They merge with what has arrived since that
+  /// copy was read. Changes of an erased element, or of an erased record below `path`, are dropped.
   document assign(replica& by, const json_path& path, const json& before, const json& value);
   /// Sets a value only if nothing is at the path, and so that every other write to it wins, also an earlier
   /// one that has not arrived yet. Equal defaults count once. Within an or_map whose keys are no strings or

@@ -387,6 +387,7 @@ TEST_CASE("document: the bytes of first content never change") {
 }
 
 TEST_CASE_METHOD(two, "document: assign joins a new counter or text with one that has arrived meanwhile") {
+  if (GENERATE(false, true)) a.set(alice, "/nut", {{"sold", nullptr}, {"note", nullptr}});
   const json before = a.get();
   a.set(bob, "/nut", {{"sold", as_counter(40)}, {"note", as_text("by Bob. ")}, {"name", as_text("Nut")}});
   const int sold = GENERATE(0, 1, 40);
@@ -398,12 +399,33 @@ TEST_CASE_METHOD(two, "document: assign joins a new counter or text with one tha
   CHECK(a.get("/nut/name") == "Nut");
 }
 
-TEST_CASE_METHOD(two, "document: assign takes an equal new element for the one that has arrived meanwhile") {
+TEST_CASE_METHOD(two, "document: a default that has arrived meanwhile gives way to an assignment") {
+  const json before = a.get();
+  a.set_default(bob, "/stock", as_counter(10)), a.set_default(bob, "/title", as_text("Untitled"));
+  const int added = GENERATE(0, 2);
+  a.increment(bob, "/stock", added);
+  a.assign(alice, "", before, {{"stock", as_counter(3)}, {"title", as_text("Report")}});
+  CHECK(a.get() == json{{"stock", 3 + added}, {"title", "Report"}});
+}
+
+TEST_CASE_METHOD(two, "document: assign does not repeat an equal new text that has been edited meanwhile") {
+  const json letter = {{"body", as_text("Dear NAME, welcome.")}};
+  if (GENERATE(false, true)) a.set(bob, "/letter", letter), a.erase(bob, "/letter");
+  const json before = a.get();
+  a.set(bob, "/letter", letter);
+  a.splice(bob, "/letter/body", 5, 4, "Ann");
+  a.assign(alice, "", before, {{"letter", letter}});
+  CHECK(a.get("/letter/body") == "Dear Ann, welcome.");
+}
+
+TEST_CASE_METHOD(two, "document: assign counts nothing twice in an element that two have inserted") {
   a.set(alice, "/l", json::array());
-  const json before = a.get(), card = {{"id", 1}, {"votes", as_counter(3)}};
+  const json before = a.get();
+  json card = {{"id", 1}, {"votes", as_counter(3)}, {"by", "Bob"}};
   a.insert(bob, "/l/-", card);
+  card["by"] = GENERATE("Bob", "Alice");
   a.assign(alice, "", before, {{"l", {card}}});
-  CHECK(a.get("/l") == json{{{"id", 1}, {"votes", 3}}});
+  CHECK(a.get("/l") == json{{{"id", 1}, {"votes", 3}, {"by", card["by"]}}});
 }
 
 }  // namespace assignments_test
