@@ -71,13 +71,14 @@ class Draft:
         return self._changes()
 
     def _keep_kinds(self) -> None:
-        """A field stays a counter or a text after `+=`, also if its dict is written again in another place."""
+        """An entry stays a counter or a text after `+=`, also if its dict or list is written again in another place."""
         for part in self._parts.values():
             part._keep_kinds()
-        if isinstance(self.value, dict):
-            for key, each in self.value.items():
-                if isinstance(each, (DocumentCounter, DocumentText)) and type(self._before.get(key)) is type(each):
-                    each._keeps_kind = True
+        before = dict(_entries(self._before))
+        for key, each in _entries(self.value):
+            if isinstance(each, (DocumentCounter, DocumentText)) and each._added is not None and type(before.get(key)) is type(each):
+                self.value[key] = type(each)(each)  # the program may have put the same object into other entries, which stay plain
+                vars(self.value[key]).update(vars(each), _keeps_kind=True)
 
     def _changes(self) -> Iterator[Operation]:
         return self._key_changes() if isinstance(self.value, dict) else self._element_changes()

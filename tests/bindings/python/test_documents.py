@@ -277,17 +277,21 @@ def test_a_block_for_a_point_brings_back_no_part_of_its_erased_record(node):
 
 def test_a_record_that_a_block_changes_and_moves_keeps_its_counters_and_texts(node):
     plan = node.document("plan")
-    plan.update(done=[], todo=[{"votes": hearsay.as_counter(1), "note": hearsay.as_text("Hi")}])
+    plan.update(done=[], todo=[{"votes": hearsay.as_counter(1), "note": hearsay.as_text("Hi"), "sizes": [hearsay.as_counter(1)]}])
     with plan.edit() as draft:
         card = draft["todo"].pop()
+        card["sizes"][0] += 1
         card["votes"] += 1
         card["note"] += "!"
         card["next"] = card["votes"] + 1
+        card["last"] = card["votes"]
         draft["done"].append(card)
     moved = plan["done"][0]
     moved["votes"].add(5)
     moved["note"].splice(0, 2, "Ho")
-    assert moved == {"votes": 7, "note": "Ho!", "next": 3} and type(moved["next"]) is int
+    moved["sizes"][0].add(1)
+    assert moved == {"votes": 7, "note": "Ho!", "next": 3, "last": 2, "sizes": [3]}
+    assert type(moved["next"]) is type(moved["last"]) is int
 
 
 def test_a_loop_may_replace_its_list(node):
