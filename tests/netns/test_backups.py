@@ -6,7 +6,7 @@ import pathlib
 import signal
 import subprocess
 
-from hosts import PATIENCE, Host, main, sh, site, slow, small_disk, start_member, together, until
+from hosts import PATIENCE, SECRET, Host, main, sh, site, slow, small_disk, start_member, together, until
 
 
 def cluster(*names, megabytes=200):
@@ -204,6 +204,24 @@ def test_an_export_whose_agent_dies_writes_no_file():
     alpha.stop(signal.SIGKILL)
     assert export.wait(PATIENCE) == 3 and "before the end of the backup" in export.stderr.read()
     assert not list(pathlib.Path().glob("backup*"))
+
+
+def test_a_shared_folder_with_half_of_its_first_copy_exports_its_own_writes():
+    alpha, beta, gamma = site("alpha", "beta", "gamma")
+    together(start_member(alpha), start_member(gamma))
+    gamma.stop()
+    for number in range(100):
+        alpha("put", f"orders{number}", "first", os.urandom(10_000).hex())
+    slow(alpha, "wan", "1mbit")
+    start_member(beta)
+    until(lambda: beta("get", "orders0") is not None)
+    alpha.stop(signal.SIGKILL)
+    assert beta("incr", "visits", "--wait", "disk") is not None
+    beta.stop()
+    beta.start("--shared-dir", "data", "--seed", "tcp://192.0.2.1:7400", HEARSAY_SECRET=SECRET)
+    done = beta.attempt("export", "backup")
+    assert done.returncode == 1 and "has not got all data" in done.stderr, done
+    assert "visits" in [each["name"] for each in beta("verify", "backup")["objects"]]
 
 
 def test_an_import_warns_if_it_cannot_keep_the_era():

@@ -130,9 +130,15 @@ class folder_copy {
     std::future<bool> has_all = result->get_future();
     while (has_all.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready)
       role_.shared()->connect_copy(core, dialled);  // another process may have become the keeper
-    if (!has_all.get())
+    if (has_all.get()) return flaws;
+    // A keeper whose first copy is unfinished lets nobody catch up, but it may have the only copy of some
+    // writes.
+    bool joined = false;
+    core.run([&](const gossip::engine& engine) { joined = engine.has_joined(); });
+    if (!joined)
       throw gossip::storage_error(
           "cannot export: the process that keeps the folder has not sent its data. Try again");
+    flaws.emplace_back("the folder has not got all data of its cluster yet. Try again when its seeds answer");
     return flaws;
   }
 
