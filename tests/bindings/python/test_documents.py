@@ -291,7 +291,7 @@ def test_a_record_that_a_block_changes_and_moves_keeps_its_counters_and_texts(no
     moved["note"].splice(0, 2, "Ho")
     moved["sizes"][0].add(1)
     assert moved == {"votes": 7, "note": "Ho!", "next": 3, "last": 2, "sizes": [3]}
-    assert type(moved["next"]) is type(moved["last"]) is int
+    assert [type(moved[key]) for key in ("next", "last")] == [int, int]
 
 
 def test_a_loop_may_replace_its_list(node):
