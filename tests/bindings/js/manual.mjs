@@ -37,7 +37,11 @@ test("the offline application with a login", async (t) => {
   t.after(stop_all);
 
   const shows = (page, ...lines) => until(() => page.$$eval("li, [role=status]", (all) => all.map((each) => each.textContent)), lines);
-  const enter = async (page, name, text) => (await page.waitForSelector(`[name=${name}]`)).type(text);
+  const enter = async (page, name, text) => {
+    const field = await page.waitForSelector(`[name=${name}]`);
+    await until(() => field.evaluate((each) => each.value), "");  // React empties a form some time after its action
+    await field.type(text);
+  };
   const login = async (page, user) => (await enter(page, "user", user), await enter(page, "password", "secret\n"), page);
   const address = `http://localhost:${http_port}`, laptop = await device(t);
   const visit = async (user, open) => login(await (open ?? await device(t))(address), user);
