@@ -71,7 +71,8 @@ def test_the_tutorial_for_a_shared_folder(tmp_path):
     page = "docs/guide/processes.md"
     (tmp_path / "visit.py").write_text(programs_of(page)[0])
     commands = re.search(r"```sh\n(.*?)```", (ROOT / page).read_text(), re.DOTALL)[1].replace("python3", sys.executable)
-    *at_once, last = output_of("bash", "-ec", commands, cwd=tmp_path).split()
+    # Without a buffer, `print` writes its newline separately, and the numbers of two processes can share a line.
+    *at_once, last = output_of("env", "-u", "PYTHONUNBUFFERED", "bash", "-ec", commands, cwd=tmp_path).split()
     assert (len(at_once), max(at_once), last) == (4, "4", "5")
 
 
