@@ -107,6 +107,7 @@ bool assignment::holds(slot_number x, const json& value) const {
 }
 
 void assignment::write_target(const target& to, const json* before, const json& value) {
+  departed_ = departures(before, value);
   const json_kind kind = state_.kind_of(to.old);
   const bool resets = kind == json_kind::counter || (kind == json_kind::text && !is_wrapped(value, kind));
   if (kind == json_kind::counter && keeps_ && !assigns_ && value.is_number_integer() && is_huge(value)) {

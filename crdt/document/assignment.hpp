@@ -9,6 +9,7 @@
 
 #include "draft.hpp"
 #include "first_content.hpp"
+#include "matching.hpp"
 
 namespace hearsay::detail {
 
@@ -58,6 +59,7 @@ class assignment {
   const path_store& state_;
   first_content first_;
   bool assigns_, keeps_;
+  departures departed_;
   bool in_twin_ = false;  // within an element that the program and somebody else have both inserted
 };
 

@@ -165,9 +165,13 @@ void assignment::write_elements(const target& to, const std::vector<slot_number>
       continue;
     }
     in_order[j] || !was_read ? plan.pass(at) : plan.move(at);
-    const json* const earlier = before == nullptr ? nullptr : was_read ? &read[source[j]] : &unseen();
-    // Both may have moved the same element here, so its counters and texts must not count twice.
-    const bool outer = std::exchange(in_twin_, in_twin_ || !was_read);
+    const json* earlier = before == nullptr ? nullptr
+                          : was_read        ? &read[source[j]]
+                                            : departed_.find(wanted[j]);
+    // Both may have moved it here from outside of this value, so its counters and texts must not count twice.
+    const bool is_unread = before != nullptr && earlier == nullptr;
+    if (is_unread) earlier = &unseen();
+    const bool outer = std::exchange(in_twin_, in_twin_ || is_unread);
     if (earlier != nullptr || !holds(now[at], wanted[j]))
       write(draft_.child(to, now[at], j), earlier, wanted[j], false);
     in_twin_ = outer;

@@ -183,6 +183,36 @@ std::vector<std::size_t> match(std::span<const json> from, std::span<const json>
   return all.result();
 }
 
+const json* departures::find(const json& record) {
+  if (!has_id(record)) return nullptr;
+  if (before_ != nullptr) compare(*std::exchange(before_, nullptr), after_, most_steps);
+  const auto found = by_id_.find(content_hash(record["id"], false));
+  return found == by_id_.end() ? nullptr : found->second;
+}
+
+void departures::compare(const json& before, const json* after, std::size_t levels) {
+  if (!before.is_structured() || levels == 0) return;
+  if (after != nullptr && after->type() != before.type()) after = nullptr;
+  if (after == nullptr && has_id(before)) {
+    const auto [known, is_first] = by_id_.emplace(content_hash(before["id"], false), &before);
+    if (!is_first) known->second = nullptr;
+  }
+  if (before.is_object()) {
+    for (auto each = before.begin(); each != before.end(); ++each)
+      compare(*each, after != nullptr && after->contains(each.key()) ? &(*after)[each.key()] : nullptr,
+              levels - 1);
+    return;
+  }
+  std::vector<const json*> successors(before.size());
+  if (after != nullptr) {
+    const auto source = match(before.get_ref<const json::array_t&>(), after->get_ref<const json::array_t&>());
+    for (std::size_t j = 0; j < source.size(); ++j) {
+      if (source[j] != unmatched) successors[source[j]] = &(*after)[j];
+    }
+  }
+  for (std::size_t i = 0; i < before.size(); ++i) compare(before[i], successors[i], levels - 1);
+}
+
 std::vector<bool> longest_ascent(const std::vector<std::size_t>& indexes) {
   std::vector<std::size_t> ends,
       before(indexes.size(), unmatched);  // the last one of the best series of each length

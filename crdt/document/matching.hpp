@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <limits>
 #include <span>
+#include <unordered_map>
 #include <vector>
 
 /// Finds the elements of one array in another version of it.
@@ -29,6 +30,24 @@ bool are_unlike(const nlohmann::json& a, const nlohmann::json& b);
 /// match. O(n) for n values.
 std::vector<std::size_t> match(std::span<const nlohmann::json> from, std::span<const nlohmann::json> to,
                                bool guess = true);
+
+/// The records with an id that a program has taken out of their list or map.
+class departures {
+ public:
+  departures() = default;
+  /// Refers to both versions of the value, and compares them only if `find` is called.
+  departures(const nlohmann::json* before, const nlohmann::json& after) : before_(before), after_(&after) {}
+
+  /// The old version of a record, unless none or several with its id have departed.
+  const nlohmann::json* find(const nlohmann::json& record);
+
+ private:
+  void compare(const nlohmann::json& before, const nlohmann::json* after, std::size_t levels);
+
+  const nlohmann::json* before_ = nullptr;  // null once it is compared
+  const nlohmann::json* after_ = nullptr;
+  std::unordered_map<std::uint64_t, const nlohmann::json*> by_id_;
+};
 
 /// Marks the longest ascending series of the indexes that are not `unmatched`. O(n log n).
 std::vector<bool> longest_ascent(const std::vector<std::size_t>& indexes);

@@ -428,4 +428,29 @@ TEST_CASE_METHOD(two, "document: assign counts nothing twice in an element that 
   CHECK(a.get("/l") == json{{{"id", 1}, {"votes", 3}, {"by", card["by"]}}});
 }
 
+TEST_CASE_METHOD(two, "document: assign keeps the edits of a card that somebody else has moved first") {
+  const json card = {
+      {"id", 1}, {"title", "Tea"}, {"owner", "Ann"}, {"votes", as_counter(3)}, {"note", as_text("Buy it.")}};
+  const json before = {{"todo", {card}}, {"done", json::array()}};
+  json moved = {{"todo", json::array()}, {"done", {card}}};
+  a.set(alice, "", before);
+  a.assign(bob, "", before, moved);
+  a.set(bob, "/done/0/title", "Green tea"), a.increment(bob, "/done/0/votes", 2);
+  a.splice(bob, "/done/0/note", 7, 0, " Today.");
+  moved["done"][0].update({{"owner", "Alice"}, {"votes", as_counter(4)}, {"note", as_text("Fetch it.")}});
+  a.assign(alice, "", before, moved);
+  CHECK(a.get() == parsed(R"({"todo": [], "done": [
+      {"id": 1, "title": "Green tea", "owner": "Alice", "votes": 6, "note": "Fetch it. Today."}]})"));
+}
+
+TEST_CASE_METHOD(two, "document: assign does not take a record that stays for one that has moved") {
+  const json before = parsed(R"({"users": [{"id": 1, "name": "Ann"}], "teams": []})");
+  a.set(alice, "", before);
+  a.insert(bob, "/teams/-", {{"id", 1}, {"name", "Bob"}});
+  json state = before;
+  state["teams"] = before["users"];
+  a.assign(alice, "", before, state);
+  CHECK(a.get() == state);
+}
+
 }  // namespace assignments_test
