@@ -23,20 +23,23 @@ using hearsay::detail::backup_access;
 
 nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
   hearsay::backup_report report;
-  bool is_cut_off = false;
+  std::string warning;
   try {
     // First, since the export gets the latest writes only from the peers that answer by then.
-    is_cut_off = backup_access::is_cut_off(node, std::chrono::seconds(2));
-    report.flaws = backup_access::export_to(node, [&](const auto& piece) { send_piece(client, piece); });
+    const bool is_cut_off = backup_access::is_cut_off(node, std::chrono::seconds(2));
+    report.flaws = backup_access::export_to(
+        node, [&](const auto& piece) { send_piece(client, piece); },
+        [&](const std::string& text) { warning = text; });
+    if (is_cut_off)
+      warning =
+          "this node reaches no majority, so the backup may lack writes that other nodes have confirmed";
   } catch (const std::exception&) {
     client.send({});  // the reply that follows says why
     throw;
   }
   client.send({});
   nlohmann::json outcome = report_json(report);
-  if (is_cut_off)
-    outcome["warnings"].push_back(
-        "this node reaches no majority, so the backup may lack writes that other nodes have confirmed");
+  if (!warning.empty()) outcome["warnings"].push_back(warning);
   return outcome;
 }
 

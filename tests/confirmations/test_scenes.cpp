@@ -348,10 +348,25 @@ TEST_CASE("an export has the writes that a majority has confirmed while its node
   all.heal();
   gossip::export_wait wait = all[2].prepare_export(all.now());
   REQUIRE(all.run_until(all.now() + 500ms, [&] { return wait.ready(all.now()); }));
-  CHECK(wait.flaw().empty());
+  CHECK((wait.flaw().empty() && wait.warning().empty()));
   members fresh(1);
   tokens::import(fresh[0], all.disk_of(2).records(), fresh.now());
   CHECK(fresh.read(0, set) == token_set{1});
+}
+
+TEST_CASE("an export names a silent member, although a majority answers") {
+  members all(3);
+  all.cut({2});
+  all.write(0, set, 1);
+  REQUIRE(all.sync(0, gossip::copy_count::majority));
+  all.crash(0);
+  all.restart(1, all.options);  // with a new disk
+  all.heal();
+  all.run_for(GENERATE(0s, 60s));
+  gossip::export_wait wait = all[2].prepare_export(all.now());
+  REQUIRE(all.run_until(all.now() + 10s, [&] { return wait.ready(all.now()); }));
+  CHECK(all.read(2, set).empty());
+  CHECK_THAT(wait.warning(), Catch::Contains(members::name(0)));
 }
 
 TEST_CASE("an export of a shared folder has the confirmed writes that are still on their way to its keeper") {

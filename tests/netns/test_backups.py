@@ -106,6 +106,14 @@ def test_an_export_says_what_it_has_written_and_warns_if_it_is_cut_off():
     assert json.loads(done.stdout)["bytes"] == os.path.getsize("second")
 
 
+def test_an_export_names_a_member_that_does_not_answer():
+    alpha, beta, _ = cluster("alpha", "beta", "gamma")
+    assert beta("incr", "visits", "--wait", "majority") is not None
+    mute(alpha)
+    done = beta.attempt("--json", "export", "backup")
+    assert done.returncode == 0 and json.loads(done.stderr)["warning"].endswith(": alpha"), done
+
+
 def test_a_killed_export_leaves_nothing():
     (alpha,) = cluster("alpha")
     put_file(alpha, "videos", "one", 3 << 20)

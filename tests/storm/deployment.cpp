@@ -225,8 +225,13 @@ std::optional<backup> deployment::export_from(process& at) {
   require(run(10min, [&] { return waiting.ready(now()); }), "an export does not end");
   if (!waiting.flaw().empty()) return std::nullopt;
   const backup made{records_of(at), at.disk, taken, at.space};
-  for (const subject* each : subjects_of(at.space))
-    at_the_call.check_copy(each->label(), view_in(made, *each), at.disk);
+  copies sources{at.disk};
+  if (at.space.empty() && at.node->caught_up() && waiting.warning().empty())
+    sources.merge(lasting_copies(at.space));
+  for (const subject* each : subjects_of(at.space)) {
+    const view shown = view_in(made, *each);
+    for (const copy which : sources) at_the_call.check_copy(each->label(), shown, which);
+  }
   return made;
 }
 

@@ -286,6 +286,18 @@ void export_during_slow_copy(bool trigger) {
   require(all.export_from(fresh).has_value(), "the export fails");
 }
 
+void export_beside_new_disk(bool trigger) {
+  three all;
+  all.isolate(all.c);
+  all.write(all.a, all.object);
+  REQUIRE(all.sync(all.a, three::majority));
+  all.kill(all.a);
+  if (trigger) all.replace(all.b), all.start(all.b);
+  all.network.heal();
+  all.run(5s);
+  require(all.export_from(all.c).has_value(), "the export fails");
+}
+
 void old_machine_after_erasure(bool trigger) {
   three all;
   if (trigger) all.drop(all.a, all.object);
@@ -548,6 +560,7 @@ constexpr auto scenes = std::to_array<scene>({
     {"write_after_unsaved_restore", write_after_unsaved_restore},
     {"write_after_copied_restore", write_after_copied_restore},
     {"export_during_slow_copy", export_during_slow_copy},
+    {"export_beside_new_disk", export_beside_new_disk},
     {"old_machine_after_erasure", old_machine_after_erasure},
     {"old_machine_after_import", old_machine_after_import},
     {"client_of_undeleted_space", client_of_undeleted_space},

@@ -152,6 +152,20 @@ class folder_copy {
   node node_{options_};
 };
 
+void export_whole(const node& from, const std::string& file, transport::runner& logger) {
+  std::vector<std::string> flaws;
+  const auto warn = [&](const std::string& text) { logger.out().log().write(text); };
+  detail::write_backup(
+      file, [&](const detail::backup_sink& to) { flaws = detail::backup_access::export_to(from, to, warn); });
+  try {
+    std::ranges::move(verify_backup(file).flaws, std::back_inserter(flaws));
+  } catch (const std::runtime_error& error) {
+    flaws.emplace_back(error.what());
+  }
+  if (!flaws.empty())
+    throw gossip::storage_error(fmt::format("{} is written, but incomplete: {}", file, some_of(flaws)));
+}
+
 void import_whole(const node& to, const std::string& file, const detail::import_plan& plan) {
   const backup_report done = detail::backup_access::import_from(to, source_of(file), plan);
   if (!done.flaws.empty())
@@ -161,18 +175,19 @@ void import_whole(const node& to, const std::string& file, const detail::import_
 
 }  // namespace
 
-std::vector<std::string> detail::backup_access::export_to(const node& from, const backup_sink& to) {
+std::vector<std::string> detail::backup_access::export_to(
+    const node& from, const backup_sink& to, const std::function<void(const std::string&)>& warn) {
   if (from.role_->shared() != nullptr) {
     folder_copy copy(*from.role_, std::filesystem::temp_directory_path() / "hearsay");
     std::vector<std::string> flaws = copy.fill(*copy.holder().core_);
-    std::ranges::move(export_to(copy.holder(), to), std::back_inserter(flaws));
+    std::ranges::move(export_to(copy.holder(), to, warn), std::back_inserter(flaws));
     return copy.holder().leave(), flaws;
   }
   transport::runner& here = *from.core_;
   require_export(here);
   const auto kept = here.files()->keep_bytes();
   std::vector<std::string> flaws;
-  if (std::string flaw = here.saving().prepare_export(); !flaw.empty()) flaws.push_back(std::move(flaw));
+  if (std::string flaw = here.saving().prepare_export(warn); !flaw.empty()) flaws.push_back(std::move(flaw));
   // In memory, since the disk may be full, and a slow reader must not keep updates from being saved.
   transport::backup_records records;
   for (auto& [key, value] : here.disk()->snapshot()) {
@@ -223,23 +238,14 @@ void node::export_to(const std::string& file) const {
     transport::require_no_lock();
     folder_copy copy(*role_, file);
     const std::vector<std::string> flaws = copy.fill(*copy.holder().core_);
-    copy.holder().export_to(file);
+    export_whole(copy.holder(), file, *core_);
     copy.holder().leave();
     if (flaws.empty()) return;
     throw gossip::storage_error(
         fmt::format("{} is written, but may be incomplete: {}", file, some_of(flaws)));
   }
   require_export(*core_);
-  std::vector<std::string> flaws;
-  detail::write_backup(
-      file, [&](const detail::backup_sink& to) { flaws = detail::backup_access::export_to(*this, to); });
-  try {
-    std::ranges::move(verify_backup(file).flaws, std::back_inserter(flaws));
-  } catch (const std::runtime_error& error) {
-    flaws.emplace_back(error.what());
-  }
-  if (!flaws.empty())
-    throw gossip::storage_error(fmt::format("{} is written, but incomplete: {}", file, some_of(flaws)));
+  export_whole(*this, file, *core_);
 }
 
 void node::import_from(const std::string& file) const { import_whole(*this, file, {}); }

@@ -65,7 +65,7 @@ void saver::take_found() {
   }
 }
 
-std::string saver::prepare_export() {
+std::string saver::prepare_export(const std::function<void(const std::string&)>& warn) {
   using namespace std::chrono_literals;
   constexpr auto longest = 10min;
   const instant begun = steady_now();
@@ -82,6 +82,7 @@ std::string saver::prepare_export() {
       if (!wait) wait.emplace(engine.prepare_export(now));
       ready = wait->ready(now);
     });
+    if (ready && !wait->warning().empty()) warn(wait->warning());
     if (ready || mail_.closed()) return wait->flaw();
     if (now - begun > longest)
       throw gossip::storage_error(

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <string>
@@ -40,8 +41,8 @@ class saver {
   /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
   void save();
   /// Waits until the disk has all that the objects show. Returns `gossip::export_wait::flaw`, or the failure
-  /// of the disk.
-  std::string prepare_export();
+  /// of the disk. Calls `warn` if there is a `gossip::export_wait::warning`.
+  std::string prepare_export(const std::function<void(const std::string&)>& warn);
   /// See `database::failing` and `database::waiting_bytes`. Both require a disk.
   bool is_failing() const { return disk_->failing(); }
   std::size_t unsaved_bytes() const { return disk_->waiting_bytes(); }

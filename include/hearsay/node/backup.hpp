@@ -80,8 +80,9 @@ class open_outcome : public gossip::storage_error {
 
 /// The backups of a node as streams.
 struct backup_access {
-  /// Returns the flaws that the pieces do not show.
-  static std::vector<std::string> export_to(const node& from, const backup_sink& to);
+  /// Returns the flaws that the pieces do not show. `warn` learns which members do not answer.
+  static std::vector<std::string> export_to(const node& from, const backup_sink& to,
+                                            const std::function<void(const std::string&)>& warn);
   /// Returns the objects that were merged, and the flaws. Merges nothing if `from` throws.
   static backup_report import_from(const node& to, const backup_source& from, const import_plan& plan);
   /// Asks the members, or the server. True if no majority has answered within `patience`.

@@ -224,7 +224,8 @@ class node {
   /// reads the file again and verifies it. The node continues to work. Throws `gossip::storage_error` if that
   /// fails, and `std::logic_error` without `node_options::data_dir`. If an object is incomplete, or the bytes
   /// of a file are missing or damaged here, it writes all the rest, and then throws `gossip::storage_error`.
-  /// So it does if the node's disk is full. Only the owner of the file can read it.
+  /// So it does if the node's disk is full. Only the owner of the file can read it. The log names the members
+  /// that do not answer, since they may have later writes.
   void export_to(const std::string& file) const;
   /// Merges the objects in such a file. They keep what they have, and elements that were removed since the
   /// export stay removed. Leaves out the objects of hearsay itself, whose names begin with "hearsay.", such

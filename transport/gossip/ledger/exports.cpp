@@ -2,6 +2,7 @@
 #include "transport/gossip/ledger/exports.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <iterator>
@@ -33,6 +34,10 @@ bool export_wait::ready(instant now) {
       const std::string& name = lacking->first.name;
       flaw_ = fmt::format("in {}, {}", name.empty() ? "some objects" : "'" + name + "'",
                           to_string(lacking->second.cause));
+    }
+    if (const auto silent = with_.silent_voters(); !silent.empty()) {
+      warning_ = fmt::format("the backup may lack confirmed writes, because these members do not answer: {}",
+                             fmt::join(silent, ", "));
     }
     copies_ = records.copies();
   }

@@ -27,7 +27,8 @@ class export_wait {
     const gossip::origins& origins;
     const gossip::gaps& gaps;
     const std::optional<gossip::recorder>& recorder;
-    std::function<bool(instant)> has_expired_early;  ///< see `survey`
+    std::function<bool(instant)> has_expired_early;           ///< see `survey`
+    std::function<std::vector<std::string>()> silent_voters;  ///< likewise
   };
 
   /// Peers get this time to repair incomplete objects.
@@ -58,6 +59,8 @@ class export_wait {
   bool ready(instant now);
   /// Once it is ready: which object is incomplete in the export, and why. Empty if all are complete.
   const std::string& flaw() const { return flaw_; }
+  /// Once it is ready: which members may have writes that the export lacks. Empty if none.
+  const std::string& warning() const { return warning_; }
 
  private:
   const needs with_;
@@ -66,7 +69,7 @@ class export_wait {
   std::optional<std::uint64_t> fetched_;  // the count at the last call of `ready`
   std::optional<std::uint64_t> copies_;   // see `recorder::copies`
   std::optional<std::uint64_t> write_;    // the last one that the export needs
-  std::string flaw_;
+  std::string flaw_, warning_;
 };
 
 /// The node of a storage has shown no entry with a later stamp than this one.

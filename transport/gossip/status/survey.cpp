@@ -131,6 +131,22 @@ std::optional<std::uint64_t> survey::missing_batches(instant now) const {
   return missing;
 }
 
+// A majority of answers is not enough: one of them may come from a machine that has got a new disk since it
+// has confirmed a write.
+std::vector<std::string> survey::silent_voters() const {
+  std::vector<std::string> names;
+  if (!with_.group) return names;
+  for (const auto& [name, newest] : with_.group->known().by_name()) {
+    const auto& [who, member] = *newest;
+    if (!membership::has_vote(member) || member.status == membership::status::left ||
+        name == with_.options.members->name)
+      continue;
+    const auto asked = goals_.find(who);
+    if (asked != goals_.end() ? !asked->second : !member.here()) names.emplace_back(name);
+  }
+  return names;
+}
+
 bool survey::has_expired_early(instant now) const {
   const bool by_most = with_.holders.has_expired_early(now);
   return std::ranges::any_of(last_asked_, [&](replica_id who) {

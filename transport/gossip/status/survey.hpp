@@ -8,6 +8,7 @@
 #include <memory>
 #include <optional>
 #include <span>
+#include <string>
 #include <vector>
 
 #include <hearsay/gossip/status.hpp>
@@ -76,6 +77,8 @@ class survey {
   /// Counts the batches in these answers that have yet to arrive. Returns nothing once all are here, and each
   /// peer has answered or `export_patience` is over.
   std::optional<std::uint64_t> missing_batches(instant now) const;
+  /// The names of the voters that are dead, or have not answered these questions.
+  std::vector<std::string> silent_voters() const;
   /// True if these answers show that the clock of this machine has ended entries too early.
   bool has_expired_early(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
