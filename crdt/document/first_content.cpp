@@ -85,7 +85,8 @@ void first_content::create(const draft::target& to, const json& value, const cau
     return;
   }
   if (!is_sequence(value) || !has_room(derivation::first_content)) return draft_.fill(to, value);
-  const bool numbers = is_list_of_numbers(value);
+  // A single number is no point, but the beginning of a list, such as the id of the first user who votes.
+  const bool numbers = is_list_of_numbers(value) && value.size() > 1;
   std::uint64_t hash = numbers ? value.size() : content_hash(value, true);
   replaced.for_each_interval([&](replica_id by, interval run) {
     hash = stable_hash(run.hi, stable_hash({by, run.lo}, hash));

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include <fmt/ranges.h>
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -78,6 +79,14 @@ TEST_CASE("document: a new list of numbers shows where an equally long one was e
   }
   both.a.erase(both.alice, "/l"), both.a.set(both.alice, "/l", {1, 2});  // past the last generation
   CHECK(both.met()["l"] == json{1, 2});
+}
+
+TEST_CASE("document: two new lists of one number each are joined") {
+  two both({{"post", {{"title", "Rome"}}}});
+  const int other = GENERATE(17, 42);
+  both.a.set(both.alice, "/post/likes", {17}), both.b.set(both.bob, "/post/likes", {other});
+  CHECK(both.met()["post"]["likes"].get<std::multiset<int>>() ==
+        (other == 17 ? std::multiset{17} : std::multiset{17, 42}));
 }
 
 TEST_CASE("document: two first points are not joined where one was erased") {
