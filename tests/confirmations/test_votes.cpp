@@ -27,6 +27,17 @@ struct with_jobs : members {
   std::size_t voters(std::size_t i) { return (*this)[i].sync(gossip::copy_count::majority, now())->voters; }
 };
 
+TEST_CASE("an export names a member that has left for now, and may have run since") {
+  with_jobs all(3);
+  all.terminate(0);
+  all.terminate(2);
+  all.restart_with_data(2, all.options);
+  all.run_for(5s);
+  gossip::export_wait wait = all[2].prepare_export(all.now());
+  REQUIRE(all.run_until(all.now() + 10s, [&] { return wait.ready(all.now()); }));
+  CHECK_THAT(wait.warning(), Catch::EndsWith(": " + with_jobs::name(0)));
+}
+
 TEST_CASE("jobs are no heirs of each other while all disks are down") {
   with_jobs all(2);
   const std::size_t first = all.add_job(), second = all.add_job();

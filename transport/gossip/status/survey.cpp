@@ -134,8 +134,8 @@ std::optional<std::uint64_t> survey::missing_batches(instant now) const {
 // A majority of answers is not enough: one of them may come from a machine that has got a new disk since it
 // has confirmed a write.
 std::vector<std::string> survey::silent_voters() const {
-  std::vector<std::string> names;
-  if (!with_.group) return names;
+  if (!with_.group) return {};
+  std::vector<std::string> names = with_.group->voters().awaited;
   for (const auto& [name, newest] : with_.group->known().by_name()) {
     const auto& [who, member] = *newest;
     if (!membership::has_vote(member) || member.status == membership::status::left ||

@@ -77,7 +77,7 @@ class survey {
   /// Counts the batches in these answers that have yet to arrive. Returns nothing once all are here, and each
   /// peer has answered or `export_patience` is over.
   std::optional<std::uint64_t> missing_batches(instant now) const;
-  /// The names of the voters that are dead, or have not answered these questions.
+  /// The names of the voters that are dead or awaited, or have not answered these questions.
   std::vector<std::string> silent_voters() const;
   /// True if these answers show that the clock of this machine has ended entries too early.
   bool has_expired_early(instant now) const;
