@@ -71,6 +71,13 @@ const json& assignment::unseen() {
   return none;
 }
 
+// The same, unless the program has moved the value here, and so has somebody else before it.
+const json& assignment::origin_of(const target& to, const json& value) {
+  if (state_.kind_of(to.old) != json_kind::map) return unseen();
+  const json* const old = to.step.is_element ? departed_.find(value) : departed_.find(value, to.step.name);
+  return old != nullptr ? *old : unseen();
+}
+
 // Whether the program has created a text or a counter where somebody else has made one meanwhile. The result
 // is the same as if the two had been concurrent.
 bool assignment::is_second(const json* before, const json& value) const {
@@ -235,10 +242,11 @@ void assignment::write_map(const target& to, const json* before, const json& val
     extend_map(draft_, to);
   }
   for (auto each = value.begin(); each != value.end(); ++each) {
+    const target child = draft_.child(to, {false, each.key()});
     const json* const read = before == nullptr      ? nullptr
                              : was_read(each.key()) ? &(*before)[each.key()]
-                                                    : &unseen();
-    write(draft_.child(to, {false, each.key()}), read, *each, again);
+                                                    : &origin_of(child, *each);
+    write(child, read, *each, again);
   }
 }
 

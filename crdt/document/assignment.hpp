@@ -51,6 +51,7 @@ class assignment {
   void claim(const target& to, json_kind kind);
 
   static const nlohmann::json& unseen();
+  const json& origin_of(const target& to, const json& value);
   bool is_second(const json* before, const json& value) const;
   bool holds(slot_number x, const json& value) const;
   std::vector<std::size_t> find(const std::vector<slot_number>& now, const json& values) const;

@@ -101,7 +101,10 @@ bool assignment::write_in_place(const target& to, const std::vector<slot_number>
   };
   const bool was_list = before != nullptr && before->is_array();
   if (value.size() != now.size() || (was_list && before->size() != now.size())) return false;
-  const bool numbers = is_list_of_numbers(value) && all_between(json_item::integer, json_item::real);
+  // Two new lists of one number each are joined, also if the other one has arrived meanwhile.
+  const bool is_new = before != nullptr && !was_list;
+  const bool numbers = is_list_of_numbers(value) && !(is_new && value.size() == 1) &&
+                       all_between(json_item::integer, json_item::real);
   const auto is_row = [&] {
     if (numbers || !state_[to.old].is_element) return false;
     const json present = json_of(state_, to.old);
@@ -165,15 +168,13 @@ void assignment::write_elements(const target& to, const std::vector<slot_number>
       continue;
     }
     in_order[j] || !was_read ? plan.pass(at) : plan.move(at);
-    const json* earlier = before == nullptr ? nullptr
-                          : was_read        ? &read[source[j]]
-                                            : departed_.find(wanted[j]);
-    // Both may have moved it here from outside of this value, so its counters and texts must not count twice.
-    const bool is_unread = before != nullptr && earlier == nullptr;
-    if (is_unread) earlier = &unseen();
-    const bool outer = std::exchange(in_twin_, in_twin_ || is_unread);
-    if (earlier != nullptr || !holds(now[at], wanted[j]))
-      write(draft_.child(to, now[at], j), earlier, wanted[j], false);
+    const target element = draft_.child(to, now[at], j);
+    const json* const earlier = before == nullptr ? nullptr
+                                : was_read        ? &read[source[j]]
+                                                  : &origin_of(element, wanted[j]);
+    // Both may have moved the same element here, so its counters and texts must not count twice.
+    const bool outer = std::exchange(in_twin_, in_twin_ || !was_read);
+    if (earlier != nullptr || !holds(now[at], wanted[j])) write(element, earlier, wanted[j], false);
     in_twin_ = outer;
   }
   plan.finish(draft_, to);

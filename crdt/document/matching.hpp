@@ -6,7 +6,9 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <span>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
@@ -31,22 +33,23 @@ bool are_unlike(const nlohmann::json& a, const nlohmann::json& b);
 std::vector<std::size_t> match(std::span<const nlohmann::json> from, std::span<const nlohmann::json> to,
                                bool guess = true);
 
-/// The records with an id that a program has taken out of their list or map.
+/// The maps that a program has taken out of their list or map, perhaps to put them into another one.
 class departures {
  public:
   departures() = default;
   /// Refers to both versions of the value, and compares them only if `find` is called.
   departures(const nlohmann::json* before, const nlohmann::json& after) : before_(before), after_(&after) {}
 
-  /// The old version of a record, unless none or several with its id have departed.
-  const nlohmann::json* find(const nlohmann::json& record);
+  /// The old version of a map: one with its id, or else with its `key`, that is not unlike. Or null.
+  const nlohmann::json* find(const nlohmann::json& map, std::optional<std::string_view> key = {});
 
  private:
-  void compare(const nlohmann::json& before, const nlohmann::json* after, std::size_t levels);
+  void compare(const nlohmann::json& before, const nlohmann::json* after, std::optional<std::string_view> key,
+               std::size_t levels);
 
   const nlohmann::json* before_ = nullptr;  // null once it is compared
   const nlohmann::json* after_ = nullptr;
-  std::unordered_map<std::uint64_t, const nlohmann::json*> by_id_;
+  std::unordered_map<std::uint64_t, std::vector<const nlohmann::json*>> by_name_;
 };
 
 /// Marks the longest ascending series of the indexes that are not `unmatched`. O(n log n).

@@ -429,18 +429,61 @@ TEST_CASE_METHOD(two, "document: assign counts nothing twice in an element that 
 }
 
 TEST_CASE_METHOD(two, "document: assign keeps the edits of a card that somebody else has moved first") {
-  const json card = {
-      {"id", 1}, {"title", "Tea"}, {"owner", "Ann"}, {"votes", as_counter(3)}, {"note", as_text("Buy it.")}};
-  const json before = {{"todo", {card}}, {"done", json::array()}};
-  json moved = {{"todo", json::array()}, {"done", {card}}};
+  const json card = {{"id", 1},
+                     {"title", "Tea"},
+                     {"owner", {{"id", 1}}},
+                     {"votes", as_counter(3)},
+                     {"note", as_text("Buy it.")}};
+  const json before = GENERATE_COPY(json{{"todo", {card}}, {"done", json::array()}},
+                                    json{{"todo", card}, {"done", json::array()}});
+  json moved = {{"todo", {{"id", 2}}}, {"done", {card}}};
   a.set(alice, "", before);
   a.assign(bob, "", before, moved);
   a.set(bob, "/done/0/title", "Green tea"), a.increment(bob, "/done/0/votes", 2);
   a.splice(bob, "/done/0/note", 7, 0, " Today.");
-  moved["done"][0].update({{"owner", "Alice"}, {"votes", as_counter(4)}, {"note", as_text("Fetch it.")}});
+  moved["done"][0].update({{"votes", as_counter(4)}, {"note", as_text("Fetch it.")}});
   a.assign(alice, "", before, moved);
-  CHECK(a.get() == parsed(R"({"todo": [], "done": [
-      {"id": 1, "title": "Green tea", "owner": "Alice", "votes": 6, "note": "Fetch it. Today."}]})"));
+  CHECK(a.get("/done") == parsed(R"([
+      {"id": 1, "title": "Green tea", "owner": {"id": 1}, "votes": 6, "note": "Fetch it. Today."}])"));
+}
+
+TEST_CASE_METHOD(two, "document: a record that two have moved to another map counts nothing twice") {
+  const json cards = {{"a", {{"title", "Tea"}, {"votes", as_counter(3)}}}};
+  const json before = {{"todo", cards}, {"done", json::object()}};
+  const json moved = {{"todo", json::object()}, {"done", cards}};
+  a.set(alice, "", before);
+  a.assign(bob, "", before, moved), a.increment(bob, "/done/a/votes", 1);
+  a.assign(alice, "", before, moved);
+  CHECK(a.get("/done/a/votes") == 4);
+}
+
+TEST_CASE_METHOD(two, "document: a card that moves between columns without ids does not rename them") {
+  const json before = parsed(R"([{"name": "todo", "cards": ["tea"]}, {"name": "done", "cards": []}])");
+  a.set(alice, "/columns", before), met();
+  a.assign(alice, "/columns",
+           parsed(R"([{"name": "todo", "cards": []}, {"name": "done", "cards": ["tea"]}])"));
+  b.insert(bob, "/columns/0/cards/-", "jam");
+  CHECK(met()["columns"] ==
+        parsed(R"([{"name": "todo", "cards": ["jam"]}, {"name": "done", "cards": ["tea"]}])"));
+}
+
+TEST_CASE_METHOD(two,
+                 "document: assign does not take an unlike record with the same id for one that has moved") {
+  const json draft = {{"id", 1}, {"text", "Hello"}, {"likes", as_counter(10)}, {"pinned", true}};
+  // This goes past the number of departed records that are compared.
+  const json before = {{"drafts", json::array_t(GENERATE(1U, 20U), draft)}, {"posts", json::array()}};
+  const json post = {{"id", 1}, {"text", "News"}, {"likes", as_counter(0)}};
+  a.set(alice, "", before);
+  a.insert(bob, "/posts/-", post), a.set(bob, "/posts/0/pinned", false);
+  a.assign(alice, "", before, {{"drafts", json::array()}, {"posts", {post}}});
+  CHECK(a.get("/posts") == parsed(R"([{"id": 1, "text": "News", "likes": 0, "pinned": false}])"));
+}
+
+TEST_CASE_METHOD(two, "document: assign joins a new list of one number with one that has arrived meanwhile") {
+  const json before = a.get();
+  a.set(bob, "/likes", {42});
+  a.assign(alice, "", before, {{"likes", {17}}});
+  CHECK(a.get("/likes") == json{17, 42});
 }
 
 TEST_CASE_METHOD(two, "document: assign does not take a record that stays for one that has moved") {
