@@ -264,7 +264,9 @@ std::vector<std::pair<bytes, bytes>> database::snapshot() {
   // The error comes back as text. An exception would be destroyed by one thread while another one reads it.
   std::packaged_task<std::string()> copy([&]() -> std::string {
     try {
-      if (!file_) return "the data are gone";
+      if (!file_)
+        return "the data folder is gone. Create it again while the node runs, so that the node saves its "
+               "objects there";
       file_->read_stored([&](std::span<const std::byte> key, std::span<const std::byte> value) {
         all.emplace_back(bytes(key.begin(), key.end()), bytes(value.begin(), value.end()));
       });
