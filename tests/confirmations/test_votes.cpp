@@ -23,6 +23,11 @@ struct with_jobs : members {
     return (*this)[i].status(now()).problem_counts.at(
         static_cast<std::size_t>(gossip::problem_kind::member_dead));
   }
+  std::string warning_of_export(std::size_t i) {
+    gossip::export_wait wait = (*this)[i].prepare_export(now());
+    REQUIRE(run_until(now() + 10s, [&] { return wait.ready(now()); }));
+    return wait.warning();
+  }
   bool has_majority(std::size_t i) { return sync(i, gossip::copy_count::majority); }
   std::size_t voters(std::size_t i) { return (*this)[i].sync(gossip::copy_count::majority, now())->voters; }
 };
@@ -30,12 +35,35 @@ struct with_jobs : members {
 TEST_CASE("an export names a member that has left for now, and may have run since") {
   with_jobs all(3);
   all.terminate(0);
-  all.terminate(2);
-  all.restart_with_data(2, all.options);
+  if (GENERATE(false, true)) all.terminate(2), all.restart_with_data(2, all.options);
   all.run_for(5s);
-  gossip::export_wait wait = all[2].prepare_export(all.now());
-  REQUIRE(all.run_until(all.now() + 10s, [&] { return wait.ready(all.now()); }));
-  CHECK_THAT(wait.warning(), Catch::EndsWith(": " + with_jobs::name(0)));
+  CHECK_THAT(all.warning_of_export(2), Catch::EndsWith(": " + with_jobs::name(0)));
+}
+
+TEST_CASE("an export names a silent member whose clock is far ahead") {
+  with_jobs all(3);
+  const std::size_t fast = GENERATE(as<std::size_t>(), 2, 3);
+  if (fast == 3) all.add(all.options);
+  all.clock_of(fast).offset = day;
+  all.restart_with_data(fast, all.options);
+  all.run_for(30s);
+  CHECK(all.warning_of_export(0).empty());
+  all.crash(fast);
+  CHECK_THAT(all.warning_of_export(0), Catch::EndsWith(": " + with_jobs::name(fast)));
+}
+
+TEST_CASE("a restore needs a majority that includes the members which have left for now") {
+  with_jobs all(3);
+  const auto reaches_majority = [&] {
+    const auto count = all[0].count_all_voters(all.now());
+    return all.run_until(all.now() + 5s, [&] { return count->enough; });
+  };
+  all.terminate(2);
+  CHECK(reaches_majority());
+  all.terminate(1);
+  CHECK_FALSE(reaches_majority());
+  all[0].forget(members::name(1), all.now()), all[0].forget(members::name(2), all.now());
+  CHECK(reaches_majority());
 }
 
 TEST_CASE("jobs are no heirs of each other while all disks are down") {

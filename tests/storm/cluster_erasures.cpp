@@ -24,8 +24,8 @@ void cluster::erase_late() {
 
   // The command `restore` must not trust the confirmations that the node has just got.
   network.cut(machine_of(eraser));
-  eraser.node->forget_confirmations();
-  require(!sync(eraser, majority, 5s), "a restore begins at a node that is cut off");
+  const auto voters = eraser.node->count_all_voters(now());
+  require(!run(5s, [&] { return voters->enough; }), "a restore begins at a node that is cut off");
   note(eraser.name, "refuses a restore");
   const bool restores = draw.one_in(2) && import(eraser, which, *export_, true) != 0;
   if (!restores) drop(eraser, which);

@@ -371,12 +371,12 @@ std::size_t engine::copies(std::uint64_t sequence) const {
 
 std::shared_ptr<const copy_count> engine::sync(std::size_t copies, instant now) {
   if (!role_rules(options_).relies_on_server) joined(*parts_);
-  return parts_->delivery.sync(copies, true, now);
+  return parts_->delivery.sync({.copies = copies, .reports_discards = true}, now);
 }
 
 std::shared_ptr<const copy_count> engine::count_copies(std::size_t copies, instant now) {
   if (!role_rules(options_).relies_on_server) joined(*parts_);
-  return parts_->delivery.sync(copies, false, now);
+  return parts_->delivery.sync({.copies = copies}, now);
 }
 
 wait_start engine::start_wait(instant now) {
@@ -393,7 +393,11 @@ void engine::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
 
 bool engine::knows_members() const { return parts_->delivery.knows_members(); }
 
-void engine::forget_confirmations() { parts_->holders.forget_plans(); }
+std::shared_ptr<const copy_count> engine::count_all_voters(instant now) {
+  if (!role_rules(options_).relies_on_server) joined(*parts_);
+  parts_->holders.forget_plans();
+  return parts_->delivery.sync({.counts_paused = true}, now);
+}
 
 void engine::seal_empty(instant now) { parts_->ledger.own.seal_empty(now); }
 

@@ -19,7 +19,7 @@ void follow_majority(runner& here, const auto& is_over) {
   for (bool over = false; !over && !here.mail().closed();) {
     if (here.disk() != nullptr && here.disk()->failing()) here.saving().save();  // throws the reason
     here.run([&](gossip::engine& engine) {
-      if (!count) count = engine.count_copies(gossip::copy_count::majority, steady_now());
+      if (!count) count = engine.count_all_voters(steady_now());
       over = is_over(engine, *count);
     });
     if (!over) std::this_thread::sleep_for(std::chrono::milliseconds(5));
@@ -43,7 +43,6 @@ std::uint64_t fetched_from(const gossip::engine& engine, std::uint64_t sealed) {
 gossip::copy_count reach_majority(runner& here, gossip::duration patience) {
   const gossip::instant end = steady_now() + patience;
   gossip::copy_count found;
-  here.run([](gossip::engine& engine) { engine.forget_confirmations(); });
   follow_majority(here, [&](const gossip::engine&, const gossip::copy_count& count) {
     found = count;
     return count.enough || steady_now() >= end;

@@ -6,8 +6,8 @@
 
 #include "transport/node/runner.hpp"
 
-/// The waits of an operator's commands for a majority. The node has members or a server. Both functions throw
-/// `gossip::storage_error` if its disk fails.
+/// The waits of an operator's commands for a majority, as `engine::count_all_voters` counts it. The node has
+/// members or a server. Both functions throw `gossip::storage_error` if its disk fails.
 namespace hearsay::transport {
 
 /// Asks the members anew, and waits at most `patience` for the answers of a majority.

@@ -304,8 +304,9 @@ class engine {
   void call_roll(const std::shared_ptr<roll_call>& call, instant now);
   /// False while a seed may still tell this node of other members.
   bool knows_members() const;
-  /// Lets `sync` count only those nodes that answer a new inquiry.
-  void forget_confirmations();
+  /// Like `count_copies` for a majority, but only new answers count, and the members that have left for now
+  /// are voters, too. They may have started again behind a partition.
+  std::shared_ptr<const copy_count> count_all_voters(instant now);
   /// Makes a batch without updates. A node that confirms it has just proved that its storage works.
   void seal_empty(instant now);
   /// The failure detector, or null without `options::members`.

@@ -74,10 +74,10 @@ bool delivery::stays() const {
   return role_rules(with_.options).counts_as_copy && !leave_ && (!stop_ || with_.options.storage);
 }
 
-std::shared_ptr<const copy_count> delivery::sync(std::size_t copies, bool reports_discards, instant now) {
+std::shared_ptr<const copy_count> delivery::sync(const sync_terms& terms, instant now) {
   auto result = std::make_shared<copy_count>();
-  sync_wait made{begin(now), copies, result};
-  if (reports_discards) made.start = with_.discards.start_wait();
+  sync_wait made{begin(now), terms, result};
+  if (terms.reports_discards) made.start = with_.discards.start_wait();
   count_copies(made, *result, now);
   wanted_.clear();  // `tick` asks, after the rounds have sent the batches
   if (!is_over(*result) && !closed_) syncs_.push_back(std::move(made));
@@ -92,7 +92,7 @@ bool delivery::knows_members() const {
 // also be on its way.
 std::vector<replica_id> delivery::unlisted_members() const {
   auto candidates = with_.seeds.nodes();
-  for (const replica_id who : with_.group->hidden()) candidates.insert(who);
+  for (const auto& each : with_.group->hidden()) candidates.insert(each.id);
   std::vector<replica_id> found;
   for (const replica_id who : candidates) {
     const peer* const each = with_.peers.find(who);
@@ -151,8 +151,8 @@ void delivery::ask_for_recount(replica_id who, instant now) {
 }
 
 // `own` is null while some updates are in no batch.
-sync_facts delivery::facts_of_sync(std::size_t copies, const mark* own) const {
-  sync_facts is{.copies = copies, .saved = own != nullptr && is_saved(*own), .stays = stays()};
+sync_facts delivery::facts_of_sync(const sync_terms& terms, const mark* own) const {
+  sync_facts is{.copies = terms.copies, .saved = own != nullptr && is_saved(*own), .stays = stays()};
   if (role_rules(with_.options).relies_on_server) {
     is.voters = 2;
     const peer* const server =
@@ -162,9 +162,10 @@ sync_facts delivery::facts_of_sync(std::size_t copies, const mark* own) const {
     return is;
   }
   is.abstains = !has_vote();
-  const bool vote = copies == copy_count::majority;
+  const bool vote = terms.copies == copy_count::majority;
   const voter_count listed = vote ? with_.group->voters() : voter_count();
-  if (vote) is.voters = std::max(listed.voters, least_voters());
+  if (vote)
+    is.voters = std::max(listed.voters + (terms.counts_paused ? listed.paused.size() : 0), least_voters());
   if (own == nullptr) return is;
   const bool blind = is_blind();
   for (const replica_id who : other_members()) {
@@ -183,7 +184,7 @@ sync_facts delivery::facts_of_sync(std::size_t copies, const mark* own) const {
 
 void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   const bool marked = !has_late_updates() && with_.own.unsent().empty() && take_mark(of);
-  const sync_facts is = facts_of_sync(of.copies, marked ? &*of.own : nullptr);
+  const sync_facts is = facts_of_sync(of.terms, marked ? &*of.own : nullptr);
   sync_verdict verdict = judge_sync(is);
   // The only voter is a majority by itself. But a second copy is cheap while another member runs.
   const auto can_hold = [this](const sync_facts::other& each) {
@@ -191,7 +192,7 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   };
   if (is.voters == 1 && verdict.count.own == 1 && verdict.count.others.empty() &&
       now < of.begun + second_copy_patience && std::ranges::any_of(is.others, can_hold)) {
-    verdict = judge_sync(facts_of_sync(2, &*of.own));
+    verdict = judge_sync(facts_of_sync({.copies = 2}, &*of.own));
     verdict.count.wanted = verdict.count.voters = 1;
   }
   result = std::move(verdict.count);
@@ -249,7 +250,7 @@ bool delivery::is_last_member(instant now) {
       with_.seeds.unanswered() && !with_.standings.own().caught_up && !with_.written.origins.empty();
   if (!knows_members() || unheard || with_.group->misses_others()) return false;
   const voter_count listed = with_.group->voters();
-  const std::size_t voters = listed.voters + listed.abstaining + listed.paused;
+  const std::size_t voters = listed.voters + listed.abstaining + listed.paused.size();
   std::vector<replica_id> disagreeing = with_.group->others();
   std::erase_if(disagreeing, [&](replica_id who) { return with_.holders.of(who).voters <= voters; });
   for (const replica_id who : disagreeing) ask_for_recount(who, now);

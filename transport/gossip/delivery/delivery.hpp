@@ -82,11 +82,17 @@ class delivery {
   /// So long, the only voter waits for the copy of a member that abstains.
   static constexpr duration second_copy_patience = std::chrono::seconds(2);
 
+  struct sync_terms {
+    std::size_t copies = copy_count::majority;
+    bool reports_discards = false;
+    bool counts_paused = false;  ///< see `engine::count_all_voters`
+  };
+
   explicit delivery(const needs& with) : with_(with) {}
 
   /// @name See the functions of `engine` with the same names.
   /// @{
-  std::shared_ptr<const copy_count> sync(std::size_t copies, bool reports_discards, instant now);
+  std::shared_ptr<const copy_count> sync(const sync_terms& terms, instant now);
   void call_roll(const std::shared_ptr<roll_call>& call, instant now);
   void leave(instant now);
   bool handed_over() const { return leave_ && leave_->handed_over && !with_.discards.concern(leave_start_); }
@@ -135,7 +141,7 @@ class delivery {
     bool bequeathing = false;   // `succession::is_ending` at the last look
   };
   struct sync_wait : wait {
-    std::size_t copies = 0;
+    sync_terms terms;
     std::weak_ptr<copy_count> result{};
     std::optional<wait_start> start{};  // if it reports `discards`
   };
@@ -171,7 +177,7 @@ class delivery {
   std::size_t least_voters() const;
   void ask_for_recount(replica_id who, instant now);
   bool is_last_member(instant now);
-  sync_facts facts_of_sync(std::size_t copies, const mark* own) const;
+  sync_facts facts_of_sync(const sync_terms& terms, const mark* own) const;
   leave_facts facts_of_leave(const std::vector<replica_id>& heirs, bool last, instant now) const;
   stop_facts facts_of_stop(const std::vector<replica_id>& heirs, instant now) const;
   void count_copies(sync_wait& of, copy_count& result, instant now);

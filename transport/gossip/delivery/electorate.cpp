@@ -32,8 +32,8 @@ voter_count electorate::count(const membership::members& list, timestamp expired
     } else if (const timestamp paused = membership::paused_at(member); paused > expired) {
       // It may have started again while this node was down, and be a majority together with others.
       const bool counts = paused < restarted_ && !heard_.contains(who);
-      ++(counts ? found.voters : found.paused);
-      if (counts) found.awaited.emplace_back(name);
+      found.voters += counts ? 1 : 0;
+      (counts ? found.awaited : found.paused).emplace_back(name);
     }
   }
   return found;

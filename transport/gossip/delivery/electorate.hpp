@@ -17,7 +17,7 @@ struct voter_count {
   std::size_t voters = 0;
   std::vector<std::string> awaited{};  ///< those of them that have left for now
   std::size_t abstaining = 0;          ///< further members, which nodes before version 0.5 count
-  std::size_t paused = 0;              ///< further members, which other nodes count after a restart
+  std::vector<std::string> paused{};   ///< further members, which other nodes count after a restart
 };
 
 /// Counts the voters in a list of members.

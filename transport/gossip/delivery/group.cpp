@@ -176,14 +176,14 @@ std::vector<hidden_members::voter> group::all_hidden() const {
 
 // A member that is gone must not vote until its time comes, which can take years. A restart sets all its
 // deltas aside again, so that is no sign of life.
-std::vector<replica_id> group::hidden() const {
-  std::vector<replica_id> found;
+std::vector<hidden_members::voter> group::hidden() const {
+  std::vector<hidden_members::voter> found;
   const std::uint64_t soon =
       with_.identity.wall() + static_cast<std::uint64_t>(own_.forget_after / std::chrono::milliseconds(1));
   for (const auto& each : all_hidden()) {
     if (ticked_ < started_ + return_time || each.stamp.milliseconds() <= soon ||
         each.heard > std::max(started_, ticked_ - own_.forget_after))
-      found.push_back(each.id);
+      found.push_back(each);
   }
   return found;
 }

@@ -75,7 +75,7 @@ class group {
   /// The live members that are no earlier processes of this node.
   std::vector<replica_id> others() const;
   /// The voters that are not `known`, because their announcements wait for their time.
-  std::vector<replica_id> hidden() const;
+  std::vector<hidden_members::voter> hidden() const;
   /// The members that count in a majority.
   voter_count voters() const { return electorate_.count(known(), ago(own_.forget_after)); }
   /// True if this node knows of another member, even one that is dead or has left.

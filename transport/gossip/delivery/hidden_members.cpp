@@ -50,7 +50,8 @@ std::vector<hidden_members::voter> hidden_members::find(const set_aside_deltas& 
     // Without a name, the delta is only news about a member, and not its announcement.
     if (name.empty() || is_replaced) continue;
     if (member.status != membership::status::left && membership::has_vote(member))
-      found.push_back({who, member.incarnation, std::max(known.set_aside, known.last_frame)});
+      found.push_back(
+          {who, std::string(name), member.incarnation, std::max(known.set_aside, known.last_frame)});
   }
   return found;
 }

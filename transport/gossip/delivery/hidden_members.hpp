@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -19,6 +20,7 @@ class hidden_members {
  public:
   struct voter {
     replica_id id;
+    std::string name;
     timestamp stamp;  ///< of its last announcement
     instant heard;    ///< its last frame, or when this process last set a delta about it aside
   };

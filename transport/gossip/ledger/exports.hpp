@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -27,8 +28,8 @@ class export_wait {
     const gossip::origins& origins;
     const gossip::gaps& gaps;
     const std::optional<gossip::recorder>& recorder;
-    std::function<bool(instant)> has_expired_early;           ///< see `survey`
-    std::function<std::vector<std::string>()> silent_voters;  ///< likewise
+    std::function<bool(instant)> has_expired_early;        ///< see `survey`
+    std::function<std::set<std::string>()> silent_voters;  ///< likewise
   };
 
   /// Peers get this time to repair incomplete objects.

@@ -133,17 +133,27 @@ std::optional<std::uint64_t> survey::missing_batches(instant now) const {
 
 // A majority of answers is not enough: one of them may come from a machine that has got a new disk since it
 // has confirmed a write.
-std::vector<std::string> survey::silent_voters() const {
+std::set<std::string> survey::silent_voters() const {
   if (!with_.group) return {};
-  std::vector<std::string> names = with_.group->voters().awaited;
+  const voter_count listed = with_.group->voters();
+  std::set<std::string> names(listed.awaited.begin(), listed.awaited.end());
+  names.insert(listed.paused.begin(), listed.paused.end());
+  // In a large cluster, most members are not asked.
+  const auto is_silent = [this](replica_id who, bool seems_alive) {
+    const auto asked = goals_.find(who);
+    return asked != goals_.end() ? !asked->second : !seems_alive;
+  };
   for (const auto& [name, newest] : with_.group->known().by_name()) {
     const auto& [who, member] = *newest;
-    if (!membership::has_vote(member) || member.status == membership::status::left ||
-        name == with_.options.members->name)
-      continue;
-    const auto asked = goals_.find(who);
-    if (asked != goals_.end() ? !asked->second : !member.here()) names.emplace_back(name);
+    if (membership::has_vote(member) && member.status != membership::status::left &&
+        is_silent(who, member.here()))
+      names.emplace(name);
   }
+  for (const hidden_members::voter& each : with_.group->hidden()) {
+    // The list may still have its predecessor.
+    is_silent(each.id, false) ? void(names.insert(each.name)) : void(names.erase(each.name));
+  }
+  names.erase(with_.options.members->name);
   return names;
 }
 

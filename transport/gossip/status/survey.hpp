@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <vector>
@@ -77,8 +78,8 @@ class survey {
   /// Counts the batches in these answers that have yet to arrive. Returns nothing once all are here, and each
   /// peer has answered or `export_patience` is over.
   std::optional<std::uint64_t> missing_batches(instant now) const;
-  /// The names of the voters that are dead or awaited, or have not answered these questions.
-  std::vector<std::string> silent_voters() const;
+  /// The names of the voters that are dead, have left for now, or have not answered these questions.
+  std::set<std::string> silent_voters() const;
   /// True if these answers show that the clock of this machine has ended entries too early.
   bool has_expired_early(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
