@@ -66,6 +66,15 @@ TEST_CASE("a restore needs a majority that includes the members which have left 
   CHECK(reaches_majority());
 }
 
+TEST_CASE("a member whose disk has failed since its confirmation is no heir") {
+  with_jobs all(2);
+  all.write(0, set, 1);
+  REQUIRE(all.has_majority(0));
+  all.disk_of(1).stuck = all.disk_of(1).filled = true;
+  all.run_for(5s);
+  CHECK_FALSE(all.leave(0));
+}
+
 TEST_CASE("jobs are no heirs of each other while all disks are down") {
   with_jobs all(2);
   const std::size_t first = all.add_job(), second = all.add_job();

@@ -122,8 +122,10 @@ bytes holders::describe(const object_key& erased) const {
 confirmation holders::answer(const inquiry& asked, instant now) {
   note_shown(asked.batches, false);
   confirmation body{.number = asked.number, .asker = asked.asker, .holder = asked.holder};
+  // A storage whose folder was removed reports its loss only when the folder is back.
+  const bool is_broken = !with_.durability.failure().empty() && !with_.options.storage->only_slow();
   for (const version_vector::entry& each : asked.batches)
-    body.kept.push_back(with_.durability.saved(each.origin));
+    body.kept.push_back(is_broken ? 0 : with_.durability.saved(each.origin));
   // If most clocks agree with this one, an asker that is behind has the wrong one.
   if (const std::uint64_t until = with_.ttls.expired_until();
       until != 0 && with_.peers.is_ahead(until, with_.peers.agreed_time(with_.identity.wall(), now)))
