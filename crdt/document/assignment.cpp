@@ -71,11 +71,11 @@ const json& assignment::unseen() {
   return none;
 }
 
-// The same, unless the program has moved the value here, and so has somebody else before it.
+// The same, unless the program has only moved the value here, and so has somebody else before it.
 const json& assignment::origin_of(const target& to, const json& value) {
-  if (state_.kind_of(to.old) != json_kind::map) return unseen();
-  const json* const old = to.step.is_element ? departed_.find(value) : departed_.find(value, to.step.name);
-  return old != nullptr ? *old : unseen();
+  if (state_.kind_of(to.old) != json_kind::map || !departed_.has(value)) return unseen();
+  const json present = json_of(state_, to.old);
+  return match({&present, 1}, {&value, 1}).front() != unmatched ? value : unseen();
 }
 
 // Whether the program has created a text or a counter where somebody else has made one meanwhile. The result

@@ -17,8 +17,6 @@ using nlohmann::json;
 
 // A deeper value is refused when it is written.
 constexpr std::size_t most_levels = 2 * most_steps + 2;
-// So many departed maps with one id or key are compared with each map that has arrived.
-constexpr std::size_t most_namesakes = 16;
 
 std::uint64_t bits_of(const json& number) {
   return number.is_number_float() ? std::bit_cast<std::uint64_t>(number.get<double>())
@@ -63,34 +61,19 @@ bool is_telling(const json& field) { return field.is_string() || field.is_binary
 
 bool is_name(const json& field) { return field.is_string() && !field.get_ref<const std::string&>().empty(); }
 
-struct agreement {
-  std::size_t common = 0;  // keys or cells with equal values
-  bool tells = false;      // one of them `is_telling`
-};
-
-agreement agreement_of(const json& a, const json& b) {
-  agreement found;
+// Whether two records or rows agree in half of their keys, and in one that tells something.
+bool are_alike(const json& a, const json& b) {
+  if (a.type() != b.type()) return false;
+  std::size_t common = 0;
+  bool tells = false;
   for (auto each = a.begin(); each != a.end(); ++each) {
     const auto other =
         a.is_object() ? b.find(each.key()) : b.begin() + std::min(each - a.begin(), b.end() - b.begin());
     if (other == b.end() || content_hash(*each, false) != content_hash(*other, false)) continue;
-    ++found.common;
-    found.tells = found.tells || is_telling(*each);
+    ++common;
+    tells = tells || is_telling(*each);
   }
-  return found;
-}
-
-// Whether two records or rows agree in half of their keys, and in one that tells something.
-bool are_alike(const json& a, const json& b) {
-  if (a.type() != b.type()) return false;
-  const auto [common, tells] = agreement_of(a, b);
   return tells && 2 * common >= std::max(a.size(), b.size());
-}
-
-// What stays the same when a map moves.
-std::optional<std::uint64_t> name_of(const json& map, std::optional<std::string_view> key) {
-  if (has_id(map)) return content_hash(map["id"], false);
-  return map.is_object() && key ? std::optional(stable_hash(std::string(*key), 0)) : std::nullopt;
 }
 
 // A row that has lost all its values is another one. Points and single cells have nothing to tell them by.
@@ -127,7 +110,7 @@ class matcher {
   }
 
   // A record or a row that was changed and moved still has a field that no other one has.
-  void by_rare_fields(bool (&counts)(const json&)) {
+  void by_rare_fields() {
     struct owners {
       std::size_t from = 0, to = 0, last = 0;
     };
@@ -136,7 +119,7 @@ class matcher {
     const auto for_each_field = [&](const json& record, const auto& f) {
       for (auto each = record.begin(); (is_record(record) || record.is_array()) && each != record.end();
            ++each) {
-        if (counts(*each))
+        if (is_telling(*each))
           f(all[record.is_array() ? stable_hash(content_hash(*each, false),
                                                 static_cast<std::uint64_t>(each - record.begin()))
                                   : stable_hash(each.key(), content_hash(*each, false))]);
@@ -196,34 +179,23 @@ std::vector<std::size_t> match(std::span<const json> from, std::span<const json>
   matcher all(from, to);
   all.by([](const json& each) { return key(content_hash(each, false)); });
   all.by([](const json& each) { return has_id(each) ? key(content_hash(each["id"], false)) : key(); });
-  // Names come first: the cards of one column may have gone to another one.
-  if (guess) all.by_rare_fields(is_name), all.by_rare_fields(is_telling), all.by_predecessors();
+  if (guess) all.by_rare_fields(), all.by_predecessors();
   return all.result();
 }
 
-const json* departures::find(const json& map, std::optional<std::string_view> key) {
-  const auto name = name_of(map, key);
-  if (!name) return nullptr;
-  if (before_ != nullptr) compare(*std::exchange(before_, nullptr), after_, {}, most_steps);
-  const auto named = by_name_.find(*name);
-  if (named == by_name_.end()) return nullptr;
-  // Many programs count the ids of each list from 1.
-  const json* const best =
-      std::ranges::max(named->second, {}, [&](const json* each) { return agreement_of(*each, map).common; });
-  return are_unlike(*best, map) ? nullptr : best;
+bool departures::has(const json& map) {
+  if (before_ != nullptr) compare(*std::exchange(before_, nullptr), after_, most_steps);
+  return hashes_.contains(content_hash(map, false));
 }
 
-void departures::compare(const json& before, const json* after, std::optional<std::string_view> key,
-                         std::size_t levels) {
+void departures::compare(const json& before, const json* after, std::size_t levels) {
   if (!before.is_structured() || levels == 0) return;
   if (after != nullptr && (after->type() != before.type() || have_other_ids(before, *after))) after = nullptr;
-  if (const auto name = after == nullptr ? name_of(before, key) : std::nullopt) {
-    if (auto& namesakes = by_name_[*name]; namesakes.size() < most_namesakes) namesakes.push_back(&before);
-  }
   if (before.is_object()) {
+    if (after == nullptr) hashes_.insert(content_hash(before, false));
     for (auto each = before.begin(); each != before.end(); ++each) {
       const bool stays = after != nullptr && after->contains(each.key());
-      compare(*each, stays ? &(*after)[each.key()] : nullptr, each.key(), levels - 1);
+      compare(*each, stays ? &(*after)[each.key()] : nullptr, levels - 1);
     }
     return;
   }
@@ -234,7 +206,7 @@ void departures::compare(const json& before, const json* after, std::optional<st
       if (source[j] != unmatched) successors[source[j]] = &(*after)[j];
     }
   }
-  for (std::size_t i = 0; i < before.size(); ++i) compare(before[i], successors[i], {}, levels - 1);
+  for (std::size_t i = 0; i < before.size(); ++i) compare(before[i], successors[i], levels - 1);
 }
 
 std::vector<bool> longest_ascent(const std::vector<std::size_t>& indexes) {

@@ -6,10 +6,8 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
-#include <optional>
 #include <span>
-#include <string_view>
-#include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 /// Finds the elements of one array in another version of it.
@@ -37,19 +35,18 @@ std::vector<std::size_t> match(std::span<const nlohmann::json> from, std::span<c
 class departures {
  public:
   departures() = default;
-  /// Refers to both versions of the value, and compares them only if `find` is called.
+  /// Refers to both versions of the value, and compares them only if `has` is called.
   departures(const nlohmann::json* before, const nlohmann::json& after) : before_(before), after_(&after) {}
 
-  /// The old version of a map: one with its id, or else with its `key`, that is not unlike. Or null.
-  const nlohmann::json* find(const nlohmann::json& map, std::optional<std::string_view> key = {});
+  /// Whether an equal map has departed. A similar one may be another record, whose counters say nothing.
+  bool has(const nlohmann::json& map);
 
  private:
-  void compare(const nlohmann::json& before, const nlohmann::json* after, std::optional<std::string_view> key,
-               std::size_t levels);
+  void compare(const nlohmann::json& before, const nlohmann::json* after, std::size_t levels);
 
   const nlohmann::json* before_ = nullptr;  // null once it is compared
   const nlohmann::json* after_ = nullptr;
-  std::unordered_map<std::uint64_t, std::vector<const nlohmann::json*>> by_name_;
+  std::unordered_set<std::uint64_t> hashes_;
 };
 
 /// Marks the longest ascending series of the indexes that are not `unmatched`. O(n log n).

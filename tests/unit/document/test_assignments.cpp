@@ -436,15 +436,14 @@ TEST_CASE_METHOD(two, "document: assign keeps the edits of a card that somebody 
                      {"note", as_text("Buy it.")}};
   const json before = GENERATE_COPY(json{{"todo", {card}}, {"done", json::array()}},
                                     json{{"todo", card}, {"done", json::array()}});
-  json moved = {{"todo", {{"id", 2}}}, {"done", {card}}};
+  const json moved = {{"todo", {{"id", 2}}}, {"done", {card}}};
   a.set(alice, "", before);
   a.assign(bob, "", before, moved);
   a.set(bob, "/done/0/title", "Green tea"), a.increment(bob, "/done/0/votes", 2);
   a.splice(bob, "/done/0/note", 7, 0, " Today.");
-  moved["done"][0].update({{"votes", as_counter(4)}, {"note", as_text("Fetch it.")}});
   a.assign(alice, "", before, moved);
   CHECK(a.get("/done") == parsed(R"([
-      {"id": 1, "title": "Green tea", "owner": {"id": 1}, "votes": 6, "note": "Fetch it. Today."}])"));
+      {"id": 1, "title": "Green tea", "owner": {"id": 1}, "votes": 5, "note": "Buy it. Today."}])"));
 }
 
 TEST_CASE_METHOD(two, "document: a record that two have moved to another map counts nothing twice") {
@@ -457,26 +456,21 @@ TEST_CASE_METHOD(two, "document: a record that two have moved to another map cou
   CHECK(a.get("/done/a/votes") == 4);
 }
 
-TEST_CASE_METHOD(two, "document: a card that moves between columns without ids does not rename them") {
-  const json before = parsed(R"([{"name": "todo", "cards": ["tea"]}, {"name": "done", "cards": []}])");
-  a.set(alice, "/columns", before), met();
-  a.assign(alice, "/columns",
-           parsed(R"([{"name": "todo", "cards": []}, {"name": "done", "cards": ["tea"]}])"));
-  b.insert(bob, "/columns/0/cards/-", "jam");
-  CHECK(met()["columns"] ==
-        parsed(R"([{"name": "todo", "cards": ["jam"]}, {"name": "done", "cards": ["tea"]}])"));
+TEST_CASE_METHOD(two, "document: assign does not take a similar record for one that has moved") {
+  const auto day = [](const char* name, int hits) {
+    return json{{name, {{"home", {{"url", "/"}, {"hits", as_counter(hits)}}}}}};
+  };
+  a.set(alice, "", day("mon", 100));
+  a.assign(bob, "", day("mon", 100), day("tue", 1)), a.assign(alice, "", day("mon", 100), day("tue", 1));
+  CHECK(a.get("/tue/home/hits") == 2);
 }
 
-TEST_CASE_METHOD(two,
-                 "document: assign does not take an unlike record with the same id for one that has moved") {
-  const json draft = {{"id", 1}, {"text", "Hello"}, {"likes", as_counter(10)}, {"pinned", true}};
-  // This goes past the number of departed records that are compared.
-  const json before = {{"drafts", json::array_t(GENERATE(1U, 20U), draft)}, {"posts", json::array()}};
-  const json post = {{"id", 1}, {"text", "News"}, {"likes", as_counter(0)}};
+TEST_CASE_METHOD(two, "document: a record that moves to the key of another new one is joined with it") {
+  const json before = {{"draft", {{"items", {"tea"}}}}};
   a.set(alice, "", before);
-  a.insert(bob, "/posts/-", post), a.set(bob, "/posts/0/pinned", false);
-  a.assign(alice, "", before, {{"drafts", json::array()}, {"posts", {post}}});
-  CHECK(a.get("/posts") == parsed(R"([{"id": 1, "text": "News", "likes": 0, "pinned": false}])"));
+  a.set(bob, "/order", {{"items", {"jam"}}});
+  a.assign(alice, "", before, {{"order", before["draft"]}});
+  CHECK(a.get("/order/items") == json{"tea", "jam"});
 }
 
 TEST_CASE_METHOD(two, "document: assign joins a new list of one number with one that has arrived meanwhile") {
