@@ -31,8 +31,8 @@ nlohmann::json stream_export(const hearsay::node& node, const channel& client) {
         node, [&](const auto& piece) { send_piece(client, piece); },
         [&](const std::string& text) { warning = text; });
     if (is_cut_off)
-      warning =
-          "this node reaches no majority, so the backup may lack writes that other nodes have confirmed";
+      warning = "this node reaches no majority, so " +
+                (warning.empty() ? "the backup may lack writes that other nodes have confirmed" : warning);
   } catch (const std::exception&) {
     client.send({});  // the reply that follows says why
     throw;
