@@ -67,12 +67,17 @@ TEST_CASE("a restore needs a majority that includes the members which have left 
 }
 
 TEST_CASE("a member whose disk has failed since its confirmation is no heir") {
-  with_jobs all(2);
+  const bool has_third = GENERATE(false, true);
+  with_jobs all(has_third ? 3 : 2);
   all.write(0, set, 1);
-  REQUIRE(all.has_majority(0));
+  REQUIRE(all.sync(0, all.size()));
   all.disk_of(1).stuck = all.disk_of(1).filled = true;
   all.run_for(5s);
-  CHECK_FALSE(all.leave(0));
+  const auto count = all[0].count_all_voters(all.now());
+  CHECK(all.run_until(all.now() + 5s, [&] { return count->enough; }) == has_third);
+  const bool recovers = GENERATE(false, true);
+  if (recovers) all.disk_of(1).stuck = all.disk_of(1).filled = false;
+  CHECK(all.leave(0) == (has_third || recovers));
 }
 
 TEST_CASE("jobs are no heirs of each other while all disks are down") {

@@ -290,7 +290,8 @@ leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool 
                  .announced = my.handed_over};
   std::vector<replica_id> holding;
   for (const replica_id who : heirs) {
-    if (with_.holders.has_expired_early(who)) continue;  // it is no copy of all that this node has
+    // It is no copy of all that this node has, so waiting for it is in vain.
+    if (with_.holders.has_expired_early(who) || with_.holders.of(who).cannot_save) continue;
     const bool holds = with_.holders.holds(who, *my.own);
     if (holds) holding.push_back(who);
     if (holds || (way_to(who) != nullptr && with_.holders.of(who).silent_since > now - probe)) ++is.answering;

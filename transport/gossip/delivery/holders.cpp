@@ -46,7 +46,7 @@ bool holders::is_folded(const version_vector::entry& batches) const {
 
 bool holders::holds(replica_id who, const mark& updates) const {
   if (updates.writes == 0 ? has_expired_early(who) : lacks_own_entries(who)) return false;
-  return of(who).leaving.has_value() && of(who).checked >= updates.writes &&
+  return of(who).leaving.has_value() && !of(who).cannot_save && of(who).checked >= updates.writes &&
          std::ranges::all_of(updates.batches, [&](const auto& each) { return keeps(who, each); });
 }
 
@@ -130,7 +130,7 @@ confirmation holders::answer(const inquiry& asked, instant now) {
   if (const std::uint64_t until = with_.ttls.expired_until();
       until != 0 && with_.peers.is_ahead(until, with_.peers.agreed_time(with_.identity.wall(), now)))
     body.expired_until = until;
-  if (awaits_entries()) body.standing = hello::has_expired_early;
+  body.standing = (is_broken ? hello::cannot_save : 0) | (awaits_entries() ? hello::has_expired_early : 0);
   std::size_t room = with_.options.wire.frame_bytes / 4;
   for (const object_key& each : asked.written) {
     const std::uint64_t era = with_.objects.era(each.name);
@@ -185,6 +185,8 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   known.leaving = body.leaving;
   known.voters = body.voters;
   known.said = standing::in(body.standing);
+  known.cannot_save = (body.standing & hello::cannot_save) != 0;
+  all &= !known.cannot_save;
   // Nobody knows the deadlines of the entries that the holder waits for. A node that lacks them, too, cannot
   // help.
   const bool awaits = (body.standing & hello::has_expired_early) != 0 && !awaits_entries();

@@ -68,6 +68,7 @@ class holders {
     std::uint32_t voters = 0;         ///< see `confirmation`
     standing said{};                  ///< likewise
     std::uint64_t expired_until = 0;  ///< likewise
+    bool cannot_save = false;         ///< its storage fails, so it may have lost what it has kept
     instant silent_since = instant::max();  ///< when the first question without an answer was sent
     instant next_question{0};               ///< the earliest time for it
   };
