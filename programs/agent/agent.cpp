@@ -32,6 +32,7 @@
 #include "common/error_text.hpp"
 #include "data.hpp"
 #include "key_service.hpp"
+#include "last_port.hpp"
 #include "monitor_server.hpp"
 #include "output.hpp"
 #include "problem_watch.hpp"
@@ -53,7 +54,8 @@ class agent {
         listener_(options_.ipc),
         data_(node_),
         files_(node_, !options_.settings.node.data_dir.empty()),
-        node_(with_events()) {
+        node_(start_at_last_port(with_events())) {
+    save_port(options_.settings.node, node_);
     if (const auto& members = options_.settings.node.gossip.members) tags_ = members->tags;
     keys_ = options_.settings.keep_keys(node_);
   }

@@ -43,7 +43,8 @@ std::size_t lines(const std::string& text) {
 
 TEST_CASE("an agent with a folder for its data survives SIGKILL, and exports") {
   const testing::folder home;
-  const words options{"--name", "alpha", "--data-dir", home.path("data")};
+  words options{"--data-dir", home.path("data")};
+  if (GENERATE(true, false)) options.insert(options.end(), {"--name", "alpha"});
   std::optional<agent> one(std::in_place, home.path("a"), options);
   CHECK((*one)({"incr", "visits", "5", "--wait", "disk"}).text == "5\n");
   one->process().send_signal(SIGKILL);
@@ -247,6 +248,18 @@ TEST_CASE("a program of release 0.1.0 can use an agent of today") {
   CHECK(ask({.command = program::operation::get, .name = "none"}).result == program::result::missing);
   CHECK(ask({.command = program::operation::keys}).result == program::result::refused);
   CHECK(ask({.command = program::operation::watch, .name = "visits"}).found.counter == 5);
+}
+
+TEST_CASE("an agent whose last port is taken chooses another one") {
+  const testing::folder home;
+  const words options{"--data-dir", home.path("data")};
+  std::optional<agent> one(std::in_place, home.path("a"), options);
+  const std::string first = one->endpoint();
+  one->process().send_signal(SIGKILL);
+  one->process().wait();
+  const agent other(home.path("b"), {"--listen", first, "--cluster", "other"});
+  one.emplace(home.path("a"), options);
+  CHECK(one->endpoint() != first);
 }
 
 TEST_CASE("an agent with the data of release 0.1.0 joins a cluster of today") {
