@@ -192,8 +192,8 @@ class import_run {
     if (count.enough) return count;
     throw gossip::storage_error(
         fmt::format("this node reaches no majority ({} of {} answer and can save). Look for the cause in its "
-                    "status, try another machine, or override this check with --force. Members that have "
-                    "left for now count, too, until you forget them",
+                    "status, try another machine or a longer --timeout, or override this check with --force. "
+                    "Members that have left for now count, too, until you forget them",
                     count.own + count.others.size(), count.voters));
   }
 
