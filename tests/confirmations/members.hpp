@@ -46,6 +46,12 @@ struct members : sim::cluster {
     crash(i);
     return done;
   }
+  /// Lets a member leave for now, as SIGTERM does.
+  void terminate(std::size_t i) {
+    (*this)[i].leave_for_now(now());
+    REQUIRE(leave(i));
+    run_for(1s);
+  }
   /// Leaves node `i` cut off, in a process that has started after node 0 has erased what both had.
   void miss_erasure(std::size_t i, std::size_t object) {
     write(0, object, 0);

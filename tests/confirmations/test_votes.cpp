@@ -14,43 +14,13 @@ struct with_jobs : members {
     run_for(1s);
     return size() - 1;
   }
-  void terminate(std::size_t i) {
-    (*this)[i].leave_for_now(now());
-    REQUIRE(leave(i));
-    run_for(1s);
-  }
   std::size_t missed_by(std::size_t i) {
     return (*this)[i].status(now()).problem_counts.at(
         static_cast<std::size_t>(gossip::problem_kind::member_dead));
   }
-  std::string warning_of_export(std::size_t i) {
-    gossip::export_wait wait = (*this)[i].prepare_export(now());
-    REQUIRE(run_until(now() + 10s, [&] { return wait.ready(now()); }));
-    return wait.warning();
-  }
   bool has_majority(std::size_t i) { return sync(i, gossip::copy_count::majority); }
   std::size_t voters(std::size_t i) { return (*this)[i].sync(gossip::copy_count::majority, now())->voters; }
 };
-
-TEST_CASE("an export names a member that has left for now, and may have run since") {
-  with_jobs all(3);
-  all.terminate(0);
-  if (GENERATE(false, true)) all.terminate(2), all.restart_with_data(2, all.options);
-  all.run_for(5s);
-  CHECK_THAT(all.warning_of_export(2), Catch::EndsWith(": " + with_jobs::name(0)));
-}
-
-TEST_CASE("an export names a silent member whose clock is far ahead") {
-  with_jobs all(3);
-  const std::size_t fast = GENERATE(as<std::size_t>(), 2, 3);
-  if (fast == 3) all.add(all.options);
-  all.clock_of(fast).offset = day;
-  all.restart_with_data(fast, all.options);
-  all.run_for(30s);
-  CHECK(all.warning_of_export(0).empty());
-  all.crash(fast);
-  CHECK_THAT(all.warning_of_export(0), Catch::EndsWith(": " + with_jobs::name(fast)));
-}
 
 TEST_CASE("a restore needs a majority that includes the members which have left for now") {
   with_jobs all(3);

@@ -251,7 +251,7 @@ export_wait engine::prepare_export(instant now) {
   parts_->survey.ask_for_export(now);
   return {{parts_->ledger.origins, parts_->ledger.gaps, parts_->ledger.recorder,
            [this](instant time) { return parts_->survey.has_expired_early(time); },
-           [this] { return parts_->survey.silent_voters(); }},
+           [this](instant time) { return parts_->survey.silent_nodes(time); }},
           [this](instant time) -> std::optional<export_wait::fetch> {
             const bool is_first = parts_->catching_up.expects_data(objects());
             const auto missing = parts_->survey.missing_batches(time);

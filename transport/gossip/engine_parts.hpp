@@ -121,8 +121,8 @@ struct engine_parts {
 
   // status/
   gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own,
-                         ledger.gaps, ledger.durability, peers, out, catching_up, rounds, holders, group,
-                         ledger.copied, comparison}};
+                         ledger.gaps, ledger.durability, peers, out, seeds, catching_up, rounds, holders,
+                         group, ledger.copied, comparison}};
   usage_meter usage{ledger.objects};
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
   limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};

@@ -126,6 +126,27 @@ def test_the_agent_is_a_client(site):
     assert agent.wait(PATIENCE) == 0
 
 
+def test_a_client_that_exports_at_its_start_waits_for_its_server_or_warns(site, caplog):
+    server = site.server()
+
+    def warns(name):
+        caplog.clear()
+        with site.client(server, data_dir=site.folder / "ann") as node:
+            node.export_to(site.folder / name)
+        return "do not answer: the server" in caplog.text
+
+    writer = site.client(server, user="bob")
+    for count in (1, 2):  # a new folder, and one that has caught up before
+        writer.map("notes")["count"] = str(count)
+        writer.sync(2, PATIENCE)
+        assert not warns(f"backup{count}")
+        with hearsay.Node(data_dir=site.folder / f"copy{count}") as copy:
+            copy.import_from(site.folder / f"backup{count}")
+            assert copy.map("notes")["count"] == str(count)
+    server.kill()
+    assert warns("offline")
+
+
 def test_a_full_space_takes_updates_again_after_erasing(site):
     server = site.server("--space-bytes", "50KB")
     node = site.client(server)

@@ -130,6 +130,17 @@ TEST_CASE_METHOD(shared_folder_test, "a folder whose seeds are silent is no majo
   CHECK(log.await("begins empty") == 1);
 }
 
+TEST_CASE_METHOD(shared_folder_test, "the export of a folder that has just started warns of a silent seed") {
+  auto with_seed = options();
+  with_seed.secret = hearsay::key_pair().secret();
+  const node running({.name = "running", .secret = with_seed.secret});
+  with_seed.seeds = {running.endpoint(), "tcp://127.0.0.1:1"};
+  node first(with_seed);
+  visits(first).update(plus(1));
+  first.export_to(path + "-2");
+  CHECK(log.await("may lack confirmed writes, because these nodes do not answer: a seed") == 1);
+}
+
 TEST_CASE_METHOD(shared_folder_test,
                  "objects beyond the limit for unopened ones are whole when a node opens them") {
   auto small = options();

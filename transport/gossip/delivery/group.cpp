@@ -190,23 +190,27 @@ std::vector<hidden_members::voter> group::hidden() const {
 
 bool group::remembers_others() const { return known().by_name().size() > 1; }
 
+std::vector<saved_contacts::lost_peer> group::forgotten() const {
+  const auto all = known().by_name();
+  std::vector<saved_contacts::lost_peer> found;
+  for (const saved_contacts::lost_peer& each : with_.contacts.all_lost()) {
+    if (!each.name.empty() && !all.contains(each.name)) found.push_back(each);
+  }
+  return found;
+}
+
 bool group::misses_others() const {
   if (!returns_ && !voters().awaited.empty()) return true;
-  const auto all = known().by_name();
   const auto dead = [](const auto& each) {
     return each.second->second.status == membership::status::dead &&
            !membership::abstains(each.second->second);
-  };
-  // After a day without contact, the list of members has forgotten them.
-  const auto forgotten = [&](const saved_contacts::lost_peer& each) {
-    return !each.name.empty() && !all.contains(each.name);
   };
   // No failure detector watches a hidden member.
   const auto is_out_of_reach = [this](const hidden_members::voter& each) {
     const peer* const remote = with_.peers.find(each.id);
     return remote == nullptr || remote->closed;
   };
-  return std::ranges::any_of(all, dead) || std::ranges::any_of(with_.contacts.all_lost(), forgotten) ||
+  return std::ranges::any_of(known().by_name(), dead) || !forgotten().empty() ||
          std::ranges::any_of(all_hidden(), is_out_of_reach);
 }
 

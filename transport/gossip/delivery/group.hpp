@@ -80,6 +80,8 @@ class group {
   voter_count voters() const { return electorate_.count(known(), ago(own_.forget_after)); }
   /// True if this node knows of another member, even one that is dead or has left.
   bool remembers_others() const;
+  /// The dead voters that the list has forgotten after a day without contact.
+  std::vector<saved_contacts::lost_peer> forgotten() const;
   /// True if another member is dead, and does not abstain. Unless this node plans to return itself, also if a
   /// voter has left for now.
   bool misses_others() const;

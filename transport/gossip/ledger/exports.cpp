@@ -9,6 +9,20 @@
 #include <map>
 
 namespace hearsay::gossip {
+namespace {
+
+std::string warning_of(const std::set<std::string>& silent) {
+  if (silent.empty()) return {};
+  std::vector<std::string> names(silent.begin(), silent.end());
+  if (names.size() > export_wait::most_named) {
+    names.resize(export_wait::most_named);
+    names.push_back(fmt::format("and {} more", silent.size() - export_wait::most_named));
+  }
+  return fmt::format("the backup may lack confirmed writes, because these nodes do not answer: {}",
+                     fmt::join(names, ", "));
+}
+
+}  // namespace
 
 bool export_wait::ready(instant now) {
   const recorder& records = *with_.recorder;
@@ -35,10 +49,7 @@ bool export_wait::ready(instant now) {
       flaw_ = fmt::format("in {}, {}", name.empty() ? "some objects" : "'" + name + "'",
                           to_string(lacking->second.cause));
     }
-    if (const auto silent = with_.silent_voters(); !silent.empty()) {
-      warning_ = fmt::format("the backup may lack confirmed writes, because these members do not answer: {}",
-                             fmt::join(silent, ", "));
-    }
+    warning_ = warning_of(with_.silent_nodes(now));
     copies_ = records.copies();
   }
   if (!write_ && records.has_written(*copies_)) write_ = records.writes();

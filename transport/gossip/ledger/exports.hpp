@@ -28,8 +28,8 @@ class export_wait {
     const gossip::origins& origins;
     const gossip::gaps& gaps;
     const std::optional<gossip::recorder>& recorder;
-    std::function<bool(instant)> has_expired_early;        ///< see `survey`
-    std::function<std::set<std::string>()> silent_voters;  ///< likewise
+    std::function<bool(instant)> has_expired_early;              ///< see `survey`
+    std::function<std::set<std::string>(instant)> silent_nodes;  ///< likewise
   };
 
   /// Peers get this time to repair incomplete objects.
@@ -40,6 +40,8 @@ class export_wait {
   static constexpr duration copy_time = std::chrono::minutes(1);
   /// After this time, an incomplete export is better than none.
   static constexpr duration longest_fetch = std::chrono::minutes(8);
+
+  static constexpr std::size_t most_named = 20;  ///< nodes in the warning
 
   /// How the node gets data that its peers have had at the beginning.
   struct fetch {
@@ -60,7 +62,7 @@ class export_wait {
   bool ready(instant now);
   /// Once it is ready: which object is incomplete in the export, and why. Empty if all are complete.
   const std::string& flaw() const { return flaw_; }
-  /// Once it is ready: which members may have writes that the export lacks. Empty if none.
+  /// Once it is ready: which nodes may have writes that the export lacks. Empty if none.
   const std::string& warning() const { return warning_; }
 
  private:

@@ -214,6 +214,18 @@ bool seed_list::is_down(const seed_addresses::value_type& where, instant now) co
   return found.answered < found.listed;
 }
 
+std::vector<std::string> seed_list::down(const std::set<std::string>& known, instant now) const {
+  std::vector<std::string> names;
+  for (const auto& [name, each] : seeds_) {
+    const auto is_known = [&](const std::string& endpoint) { return known.contains(endpoint); };
+    if (name.starts_with(sibling_seed) || std::ranges::any_of(each.endpoints, is_known)) continue;
+    seed_census found;
+    count(each, found, now);
+    if (found.answered < found.listed) names.push_back(name);
+  }
+  return names;
+}
+
 bool seed_list::may_answer(bool patient) const {
   if (role_rules(with_.options).relies_on_server) return resolving_;  // it dials a server, maybe once more
   constexpr unsigned first_hellos = 3;

@@ -41,7 +41,7 @@ survey::record& survey::record_for(replica_id who) {
 }
 
 void survey::ask(instant now) {
-  ask(now - question_pause, now);
+  ask(now - question_pause, /*voters_first=*/false, now);
   greet_other_machines(membership::max_hubs, now);
 }
 
@@ -64,7 +64,7 @@ void survey::greet_other_machines(std::size_t most_peers, instant now) {
   }
 }
 
-void survey::ask(instant asked_before, instant now) {
+void survey::ask(instant asked_before, bool voters_first, instant now) {
   std::vector<std::pair<instant, const peer*>> due;
   for (const auto& [endpoint, each] : with_.peers.all()) {
     const instant last = of(each.id).asked.value_or(instant::min());
@@ -72,6 +72,12 @@ void survey::ask(instant asked_before, instant now) {
   }
   if (due.empty()) return;
   std::ranges::stable_sort(due, {}, [](const auto& each) { return each.first; });
+  if (voters_first && with_.group) {
+    std::stable_partition(due.begin(), due.end(), [this](const auto& each) {
+      const membership::member* const listed = with_.group->known().find(each.second->id);
+      return listed == nullptr || membership::has_vote(*listed);  // it may be a hidden member
+    });
+  }
   due.resize(std::min(due.size(), most_asked));
   last_asked_.clear();
   for (const auto& [last, remote] : due) ask(*remote, now);
@@ -81,7 +87,7 @@ void survey::ask(const peer& remote, instant now) {
   record& known = record_for(remote.id);
   known.asked = now;
   known.awaited = known.awaited.value_or(now);
-  last_asked_.push_back(remote.id);
+  if (std::ranges::count(last_asked_, remote.id) == 0) last_asked_.push_back(remote.id);
   with_.out.send(remote.endpoint, hello{.endpoint = with_.options.endpoint,
                                         .abilities = hello::asks_status,
                                         .asked_at = with_.identity.wall()});
@@ -97,11 +103,11 @@ bool survey::awaits_answers() const {
 
 void survey::ask_for_export(instant now) {
   last_asked_.clear(), greeted_.clear(), goals_.clear();
-  ask(now, now);
+  ask(now, /*voters_first=*/true, now);
   greet_other_machines(most_asked, now);  // a majority may do without any few of them
   for (const replica_id who : last_asked_) goals_[who];
   for (const replica_id who : greeted_) goals_[who];
-  export_asked_ = now;
+  export_asked_ = export_repeated_ = now;
 }
 
 void survey::note_goal(replica_id who, std::span<const version_vector::entry> theirs) {
@@ -116,8 +122,37 @@ void survey::note_goal(replica_id who, std::span<const version_vector::entry> th
     std::erase_if(lacking, [this](const auto& each) { return with_.versions.at(each.origin) == 0; });
 }
 
-std::optional<std::uint64_t> survey::missing_batches(instant now) const {
+const peer* survey::server() const {
+  return with_.peers.latest([](const peer& each) { return each.attached == role::server; });
+}
+
+// An export can begin right after the start of its node. Returns true if more peers are likely to come.
+bool survey::ask_latecomers(instant now) {
+  const bool is_client = role_rules(with_.options).relies_on_server;
+  seed_census seeds = with_.seeds.census(now);
+  if (is_client && server() != nullptr) seeds.peers.insert(server()->id);
+  for (const replica_id who : seeds.peers) {
+    if (!goals_.try_emplace(who).second) continue;
+    ask(*with_.peers.find(who), now);
+    export_asked_ = now;
+  }
+  return seeds.pending && (!is_client || server() == nullptr);
+}
+
+// A frame may be lost, or a vector may have overtaken the answer to the hello; see `note_goal`.
+void survey::repeat_questions(instant now) {
+  if (now < export_repeated_ + question_pause || now >= export_asked_ + export_patience) return;
+  export_repeated_ = now;
+  for (const auto& [who, answer] : goals_) {
+    const peer* const remote = answer ? nullptr : with_.peers.find(who);
+    if (remote != nullptr) of(who).awaited ? ask(*remote, now) : with_.rounds.ask_vector(*remote, now);
+  }
+}
+
+std::optional<std::uint64_t> survey::missing_batches(instant now) {
+  repeat_questions(now);
   std::optional<std::uint64_t> missing;
+  if (ask_latecomers(now) && now < export_asked_ + export_patience) missing = 0;
   for (const auto& [who, answer] : goals_) {
     if (!answer) {
       if (now < export_asked_ + export_patience) missing = missing.value_or(0);
@@ -134,7 +169,6 @@ std::optional<std::uint64_t> survey::missing_batches(instant now) const {
 // A majority of answers is not enough: one of them may come from a machine that has got a new disk since it
 // has confirmed a write.
 std::set<std::string> survey::silent_voters() const {
-  if (!with_.group) return {};
   const voter_count listed = with_.group->voters();
   std::set<std::string> names(listed.awaited.begin(), listed.awaited.end());
   names.insert(listed.paused.begin(), listed.paused.end());
@@ -154,6 +188,37 @@ std::set<std::string> survey::silent_voters() const {
     is_silent(each.id, false) ? void(names.insert(each.name)) : void(names.erase(each.name));
   }
   names.erase(with_.options.members->name);
+  return names;
+}
+
+// Machines with new disks form a cluster of their own while the seed with the old data is down.
+std::set<std::string> survey::unlisted_nodes(instant now) const {
+  std::set<std::string> names, endpoints;
+  if (with_.group) {
+    for (const auto& [who, member] : with_.group->known().all()) endpoints.insert(member.profile.endpoint);
+    for (const auto& each : with_.group->forgotten())
+      names.insert(each.name), endpoints.insert(each.endpoint);
+  }
+  for (std::string& seed : with_.seeds.down(endpoints, now)) names.insert(std::move(seed));
+  return names;
+}
+
+std::set<std::string> survey::silent_nodes(instant now) const {
+  if (role_rules(with_.options).relies_on_server) {
+    const auto asked = server() != nullptr ? goals_.find(server()->id) : goals_.end();
+    if (asked != goals_.end() && asked->second) return {};
+    return {"the server"};
+  }
+  std::set<std::string> names = unlisted_nodes(now);
+  if (!with_.group) return names;
+  // A new node, such as the copy of a shared folder, knows neither the seeds nor the past of its peers.
+  for (const auto& [who, answer] : goals_) {
+    const membership::member* const listed = with_.group->known().find(who);
+    if (names.empty() && answer && of(who).misses_nodes && listed != nullptr &&
+        (membership::has_vote(*listed) || is_own_keeper(with_.options, with_.peers.find(who))))
+      names.insert("a seed or a dead member of " + listed->profile.name);
+  }
+  names.merge(silent_voters());
   return names;
 }
 
@@ -188,6 +253,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
                        (with_.gaps.all().empty() ? 0 : hello::is_incomplete);
     if (with_.holders.has_expired_early(now))
       answer.abilities |= hello::is_incomplete | hello::has_expired_early;
+    if (!unlisted_nodes(now).empty()) answer.abilities |= misses_nodes;
     answer.asked_at = body.asked_at;
     answer.time = wall;
     answer.release =
@@ -212,6 +278,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   known.cannot_save = (body.abilities & hello::cannot_save) != 0;
   known.incomplete = (body.abilities & hello::is_incomplete) != 0;
   known.has_expired_early = (body.abilities & hello::has_expired_early) != 0;
+  known.misses_nodes = (body.abilities & misses_nodes) != 0;
   // The peer has read its clock between the question and now, so a delay never looks like a wrong clock.
   known.clock_offset = body.time > wall            ? limited_offset(body.time - wall)
                        : body.time < body.asked_at ? -limited_offset(body.asked_at - body.time)

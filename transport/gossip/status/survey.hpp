@@ -17,6 +17,7 @@
 #include "transport/gossip/comparison/comparison.hpp"
 #include "transport/gossip/delivery/group.hpp"
 #include "transport/gossip/delivery/holders.hpp"
+#include "transport/gossip/peers/seed_list.hpp"
 #include "transport/gossip/rounds/catching_up.hpp"
 
 namespace hearsay::gossip {
@@ -40,6 +41,7 @@ class survey {
     const gossip::durability& durability;
     peer_table& peers;
     outbox& out;
+    const seed_list& seeds;
     gossip::catching_up& catching_up;
     gossip::rounds& rounds;
     const gossip::holders& holders;
@@ -50,6 +52,8 @@ class survey {
 
   static constexpr std::size_t most_asked = 32;  ///< peers in one call of `ask`
   static constexpr duration export_patience = std::chrono::seconds(1);
+  /// A bit in the answer to `hello::asks_status`: a node is down that the list of members does not name.
+  static constexpr std::uint64_t misses_nodes = hello::awaits_copy << 1;
 
   /// What this node knows of a peer.
   struct record {
@@ -65,6 +69,7 @@ class survey {
     bool cannot_save = false;                 ///< see `hello`; its vector then shows more than it keeps
     bool incomplete = false;                  ///< likewise
     bool has_expired_early = false;           ///< likewise
+    bool misses_nodes = false;                ///< see `survey::misses_nodes`
   };
 
   explicit survey(const needs& with) : with_(with) {}
@@ -73,13 +78,15 @@ class survey {
   void ask(instant now);
   /// True while a peer that `ask` has just chosen has not answered.
   bool awaits_answers() const;
-  /// Asks at once, and notes what each answer shows that this node lacks.
+  /// Asks at once, voters first, and notes what each answer shows that this node lacks.
   void ask_for_export(instant now);
   /// Counts the batches in these answers that have yet to arrive. Returns nothing once all are here, and each
-  /// peer has answered or `export_patience` is over.
-  std::optional<std::uint64_t> missing_batches(instant now) const;
-  /// The names of the voters that are dead, have left for now, or have not answered these questions.
-  std::set<std::string> silent_voters() const;
+  /// peer has answered or `export_patience` is over. Repeats the questions, and asks the seeds and the server
+  /// that have become peers since.
+  std::optional<std::uint64_t> missing_batches(instant now);
+  /// The nodes that may keep confirmed writes which none of these answers shows: voters that are dead, have
+  /// left for now or are silent, seeds that are down, and the server of a client.
+  std::set<std::string> silent_nodes(instant now) const;
   /// True if these answers show that the clock of this machine has ended entries too early.
   bool has_expired_early(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
@@ -94,7 +101,12 @@ class survey {
 
  private:
   record& record_for(replica_id who);
-  void ask(instant asked_before, instant now);
+  std::set<std::string> silent_voters() const;
+  std::set<std::string> unlisted_nodes(instant now) const;
+  const peer* server() const;
+  bool ask_latecomers(instant now);
+  void repeat_questions(instant now);
+  void ask(instant asked_before, bool voters_first, instant now);
   void ask(const peer& remote, instant now);
   void greet_other_machines(std::size_t most_peers, instant now);
   void note_goal(replica_id who, std::span<const version_vector::entry> theirs);
@@ -104,7 +116,7 @@ class survey {
   std::vector<replica_id> last_asked_;
   std::vector<replica_id> greeted_;  // members that are asked as soon as they have become peers
   std::map<replica_id, std::optional<goal>> goals_;  // of the last export; nothing until the peer answers
-  instant export_asked_{0};
+  instant export_asked_{0}, export_repeated_{0};
 };
 
 }  // namespace hearsay::gossip
