@@ -230,6 +230,19 @@ copies cluster::lasting_copies(const std::string&) {
   return found;
 }
 
+bool cluster::has_left_for_good(const process& at) const {
+  return departures_.contains(at.number) && departures_.at(at.number) == std::numeric_limits<moment>::max();
+}
+
+// A member without a disk has no vote, so nobody waits for it.
+copies cluster::sources_of_export(const process&) {
+  copies found;
+  for (const process& each : processes) {
+    if (each.lasting && each.disk != 0 && !has_left_for_good(each)) found.insert(each.disk);
+  }
+  return found;
+}
+
 // `health` names the dead jobs, and tells the operator to forget them.
 void cluster::forget_dead_jobs(process& at) {
   std::set<std::string> dead;

@@ -63,6 +63,7 @@ class cluster : public deployment {
   confirmation wait_for_copies(process& at, std::size_t wanted) override;
   const records& records_of(const process& at) override { return network.disk_of(at.number).records(); }
   copies lasting_copies(const std::string& space) override;
+  copies sources_of_export(const process& at) override;
   std::string trouble() override;
   void mend() override;
   void await_silence() override;
@@ -76,17 +77,23 @@ class cluster : public deployment {
   process& any_lasting() { return processes.at(draw.below(lasting_)); }
   bool has_only_disks() { return std::ranges::includes(disks_, lasting_copies({})); }
   bool has_joined(const process& seed) const;
+  bool has_left_for_good(const process& at) const;
+  bool has_three_disks();
   void check_majority(const process& at, const copies& holders);
   copies heirs_since(moment then, const process& of, bool also_memories) const;
+  void export_amid_faults(process& at);
   void export_at_new_node();
+  void export_without_old_member();
   void export_after_absence();
   void interrupt_first_copy();
+  void leave_beside_removed_folder();
   void switch_off(process& at);
   void overwrite(process& at);
   void flood(process& at);
   void forget_dead_jobs(process& at);
   void fill_disk(process& at, bool full);
   void erase_late();
+  void restore_beside_paused_members();
   void erase_with_wrong_clock(const std::function<void()>& meanwhile);
   void run_with_fast_clock();
   process& start_user(process& at);

@@ -55,6 +55,27 @@ void cluster::erase_late() {
   settle();
 }
 
+// Two members leave for now, and start again behind a partition. They confirm writes as a majority.
+void cluster::restore_beside_paused_members() {
+  process &one = processes.front(), &other = processes.at(1), &eraser = processes.at(2);
+  settle();
+  for (process* each : {&one, &other}) {
+    leave(*each);
+    await_end(*each);
+  }
+  network.cut({one.number, other.number});
+  start(one);
+  start(other);
+  write(one, subjects.front());
+  if (sync(one, majority) && !has_left_for_good(one) && !has_left_for_good(other)) {
+    const auto voters = eraser.node->count_all_voters(now());
+    require(!run(5s, [&] { return voters->enough; }), "a restore begins beside another majority");
+    note(eraser.name, "waits for paused members");
+    export_from(eraser);
+  }
+  settle();
+}
+
 // When that process has ended, new ones have to write as if nothing had happened.
 void cluster::erase_with_wrong_clock(const std::function<void()>& meanwhile) {
   constexpr std::array<duration, 5> errors{-24h, -1h, 1h, 24h, 365 * 24h};

@@ -66,7 +66,7 @@ void cluster::come_or_go() {
 void cluster::disturb() {
   process& at = any_lasting();
   if (at.node == nullptr) return start(at);
-  switch (draw.below(13)) {
+  switch (draw.below(14)) {
     case 0:
       return kill(at);
     case 1:
@@ -94,6 +94,8 @@ void cluster::disturb() {
       return;
     case 9:
       return fill_disk(at, fills_disks);
+    case 10:
+      return export_amid_faults(at);
     default:
       fill_disk(at, false);
       note("the network", "heals");
@@ -159,6 +161,18 @@ void cluster::retire(process& which) {
   destroys ? replace(which, which.lasting && which.disk != 0) : kill(which);
 }
 
+void cluster::export_amid_faults(process& at) {
+  if (at.disk == 0 || at.ending || network.disk_of(at.number).filled) return;
+  if (const std::size_t most = most_copies(at); most != 0) {
+    process& writer = any_lasting();
+    if (writer.node != nullptr && writer.opens && !writer.ending) {
+      write(writer, subjects.front());
+      sync(writer, 1 + draw.below(most), 1s);
+    }
+  }
+  export_from(at);
+}
+
 void cluster::export_at_new_node() {
   process& at = job(0);
   replace(at);
@@ -212,6 +226,58 @@ void cluster::interrupt_first_copy() {
   settle();
 }
 
+// True for a cluster of three named members, each of which is one process with a disk.
+bool cluster::has_three_disks() {
+  const auto is_plain = [this](const process& each) {
+    return !each.lasting || (each.disk != 0 && machine_of(each).size() == 1);
+  };
+  return named_ && lasting_ == 3 && std::ranges::all_of(processes, is_plain);
+}
+
+// The exporting node does not list the member with the last write: it has forgotten it, or never met it.
+void cluster::export_without_old_member() {
+  process &away = processes.front(), &exporter = processes.at(1);
+  settle();
+  isolate(away);
+  write(away, subjects.front());
+  sync(away, 1);
+  if (destroys && draw.one_in(2)) {
+    for (process& each : processes) {
+      if (&each != &away) replace(each, each.lasting);
+    }
+    start(exporter);
+    start(processes.at(2));
+  } else {
+    run(1min);
+    network.sleep_for(30h);
+  }
+  run(3min);
+  note(exporter.name, "exports without an old member");
+  export_from(exporter);
+  settle();
+}
+
+// A member is retired when the only other member with its last write has lost its folder.
+void cluster::leave_beside_removed_folder() {
+  process &leaver = processes.front(), &heir = processes.at(2);
+  settle();
+  network.cut({leaver.number, heir.number});
+  write(leaver, subjects.front());
+  sync(leaver, 2);
+  note(heir.name, "loses its folder");
+  judge.lose(std::exchange(heir.disk, judge.new_copy()));
+  disks_.insert(heir.disk);
+  has_empty_node = true;
+  fill_disk(heir, true);  // like a database, the disk fails at once, and reports its loss when it works again
+  run(2s);
+  leave(leaver);
+  await_end(leaver);
+  replace(leaver);
+  if (draw.one_in(2)) kill(heir);
+  network.disk_of(heir.number).lose();
+  settle();
+}
+
 // Waits until the status says that nothing exists only at this node.
 void cluster::switch_off(process& at) {
   const moment call = judge.now();
@@ -236,14 +302,14 @@ void cluster::switch_off(process& at) {
 
 void cluster::operate(const std::function<void()>& meanwhile) {
   if (store_objects_ < options_.max_objects) flood(processes.front());
-  if (destroys && (!export_ || draw.one_in(2))) {
-    export_ = export_from(processes.front());
-    require(export_.has_value(), "an export fails in a healthy cluster");
-  }
+  if (destroys && (!export_ || draw.one_in(2))) export_ = whole_export_from(processes.front());
   if (draw.one_in(8)) export_at_new_node();
   if (draw.one_in(8)) export_after_absence();
   if (draw.one_in(8)) run_with_fast_clock();
   if (destroys && draw.one_in(8)) interrupt_first_copy();
+  if (destroys && has_three_disks() && draw.one_in(3)) leave_beside_removed_folder();
+  if (has_three_disks() && draw.one_in(4)) export_without_old_member();
+  if (has_three_disks() && draw.one_in(4)) restore_beside_paused_members();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {
     case 0:

@@ -224,15 +224,22 @@ std::optional<backup> deployment::export_from(process& at) {
   gossip::export_wait waiting = at.node->prepare_export(now());
   require(run(10min, [&] { return waiting.ready(now()); }), "an export does not end");
   if (!waiting.flaw().empty()) return std::nullopt;
-  const backup made{records_of(at), at.disk, taken, at.space};
+  const backup made{records_of(at), at.disk, taken, at.space, waiting.warning()};
+  if (!made.warning.empty()) note(at.name, "warns of its export", made.warning);
   copies sources{at.disk};
-  if (at.space.empty() && at.node->caught_up() && waiting.warning().empty())
-    sources.merge(lasting_copies(at.space));
+  if (made.warning.empty()) sources.merge(sources_of_export(at));
   for (const subject* each : subjects_of(at.space)) {
     const view shown = view_in(made, *each);
     for (const copy which : sources) at_the_call.check_copy(each->label(), shown, which);
   }
   return made;
+}
+
+backup deployment::whole_export_from(process& at) {
+  const std::optional<backup> file = export_from(at);
+  require(file.has_value(), "an export fails in a healthy deployment");
+  require(file->warning.empty(), "in a healthy deployment, " + file->warning);
+  return *file;
 }
 
 void deployment::check_copy(gossip::engine& node, const std::string& space, copy which) {

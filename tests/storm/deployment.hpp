@@ -66,6 +66,7 @@ struct backup {
   copy of = 0;
   moment taken = 0;
   std::string space{};
+  std::string warning{};  ///< of an export
 };
 
 /// Processes that share objects in some way. This class has the calls that users make in any deployment, and
@@ -105,6 +106,8 @@ class deployment {
   view view_in(const backup& file, const subject& which, bool with_defaults = false) const;
   /// Returns nothing if the node says that the export is incomplete.
   std::optional<backup> export_from(process& at);
+  /// The same in a healthy deployment, where there is neither a flaw nor a warning.
+  backup whole_export_from(process& at);
   /// @}
 
   /// Starts a process on the disk of its place, if that has one. Kills the one before.
@@ -176,6 +179,8 @@ class deployment {
   virtual const records& records_of(const process& at) = 0;
   /// The copies that are meant to last.
   virtual copies lasting_copies(const std::string& space) = 0;
+  /// The other copies whose confirmed writes an export without a warning has.
+  virtual copies sources_of_export(const process&) { return {}; }
   /// What an operator would see as unhealthy or unfinished. Empty if there is nothing.
   virtual std::string trouble() = 0;
   /// Does what an operator would do about trouble that cannot end by itself.

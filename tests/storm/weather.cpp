@@ -15,10 +15,7 @@ void weather::run() {
     }
     test_a_promise();
     all_.settle();
-    if (erases_ && (!backup_ || draw_.one_in(2))) {
-      backup_ = all_.export_from(all_.processes.front());
-      require(backup_.has_value(), "an export fails in a healthy deployment");
-    }
+    if (erases_ && (!backup_ || draw_.one_in(2))) backup_ = all_.whole_export_from(all_.processes.front());
     all_.operate([this] {
       for (std::size_t left = draw_.below(6); left > 0; --left) {
         draw_.one_in(3) ? all_.come_or_go() : work();
