@@ -55,7 +55,7 @@ class agent {
         data_(node_),
         files_(node_, !options_.settings.node.data_dir.empty()),
         node_(start_at_last_port(with_events())) {
-    save_port(options_.settings.node, node_);
+    save_port(options_.settings.node, node_, options_.log_format);
     if (const auto& members = options_.settings.node.gossip.members) tags_ = members->tags;
     keys_ = options_.settings.keep_keys(node_);
   }

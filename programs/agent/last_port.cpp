@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "last_port.hpp"
 
+#include <fmt/format.h>
+
+#include <charconv>
 #include <cstdint>
 #include <filesystem>
-#include <sstream>
 #include <stdexcept>
 #include <string>
+#include <string_view>
 
+#include "transport/settings/default_port.hpp"
 #include "transport/system/locked_file.hpp"
 
 namespace program {
@@ -14,35 +18,59 @@ namespace {
 
 using hearsay::transport::locked_file;
 
+constexpr std::string_view scheme = "tcp://";
+
 bool is_named_by_chance(const hearsay::node_options& options) {
   return options.name.empty() && !options.data_dir.empty() && !options.server && options.advertise.empty() &&
-         options.listen.starts_with("tcp:") && options.listen.ends_with(":*");
+         options.listen.starts_with(scheme) && options.listen.ends_with(":*");
 }
 
 std::filesystem::path port_file(const hearsay::node_options& options) {
   return std::filesystem::path(options.data_dir) / "port";
 }
 
+// Returns 0 if the text is no port.
+std::uint16_t port_in(std::string_view text) {
+  std::uint16_t port = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), port);
+  return error == std::errc() && end == text.data() + text.size() ? port : 0;
+}
+
+std::uint16_t last_port(const hearsay::node_options& options) try {
+  const std::string line = is_named_by_chance(options) ? locked_file::text_of(port_file(options)) : "";
+  return port_in(std::string_view(line).substr(0, line.find('\n')));
+} catch (const std::filesystem::filesystem_error&) {  // the node says what is wrong with the folder
+  return 0;
+}
+
 }  // namespace
 
 hearsay::node start_at_last_port(const hearsay::node_options& options) {
-  try {
-    std::uint16_t port = 0;
-    if (is_named_by_chance(options) && std::istringstream(locked_file::text_of(port_file(options))) >> port) {
-      hearsay::node_options resumed = options;
-      resumed.listen.replace(resumed.listen.size() - 1, 1, std::to_string(port));
+  // A start that fails uses up the permission for `keep_writer`, so look at the port first.
+  if (const std::uint16_t port = last_port(options); port != 0 && !hearsay::settings::has_listener(port)) {
+    hearsay::node_options resumed = options;
+    resumed.listen.replace(resumed.listen.size() - 1, 1, std::to_string(port));
+    try {
       return hearsay::node(resumed);
+    } catch (const std::runtime_error&) {  // the next attempt reports any cause but the port
     }
-  } catch (const std::runtime_error&) {  // the port is taken; the next attempt reports any other cause
   }
   return hearsay::node(options);
 }
 
-void save_port(const hearsay::node_options& options, const hearsay::node& running) try {
-  if (!is_named_by_chance(options)) return;
+void save_port(const hearsay::node_options& options, const hearsay::node& running, log_format format) try {
   const std::string endpoint = running.endpoint();
-  if (const auto file = locked_file::try_lock(port_file(options)))
-    file->write(endpoint.substr(endpoint.rfind(':') + 1) + '\n');
+  if (!is_named_by_chance(options) || !endpoint.starts_with(scheme)) return;
+  const std::string address = endpoint.substr(0, endpoint.find('/', scheme.size()));  // a key may follow
+  const std::uint16_t port = port_in(address.substr(address.rfind(':') + 1));
+  if (const std::uint16_t last = last_port(options); last != 0 && last != port) {
+    write_log(
+        format, log_level::warning,
+        fmt::format("the port {} of the last run is taken, so this agent has a new name. Remove the old "
+                    "one with 'hearsay forget', and pass --name to keep a name",
+                    last));
+  }
+  if (const auto file = locked_file::try_lock(port_file(options))) file->write(fmt::format("{}\n", port));
 } catch (const std::filesystem::filesystem_error&) {  // a full disk must not keep the agent from starting
 }
 

@@ -250,16 +250,17 @@ TEST_CASE("a program of release 0.1.0 can use an agent of today") {
   CHECK(ask({.command = program::operation::watch, .name = "visits"}).found.counter == 5);
 }
 
-TEST_CASE("an agent whose last port is taken chooses another one") {
+TEST_CASE("an agent whose last port is taken chooses another one, and says so") {
   const testing::folder home;
-  const words options{"--data-dir", home.path("data")};
+  const words options{"--data-dir", home.path("data"), "--keep-writer"};
   std::optional<agent> one(std::in_place, home.path("a"), options);
   const std::string first = one->endpoint();
-  one->process().send_signal(SIGKILL);
+  one->process().send_signal(SIGTERM);
   one->process().wait();
   const agent other(home.path("b"), {"--listen", first, "--cluster", "other"});
   one.emplace(home.path("a"), options);
   CHECK(one->endpoint() != first);
+  CHECK_THAT(one->process().text(), Catch::Contains("has a new name") && !Catch::Contains("new id"));
 }
 
 TEST_CASE("an agent with the data of release 0.1.0 joins a cluster of today") {
