@@ -171,6 +171,15 @@ TEST_CASE("a node without a list of members waits for its seeds if it exports at
   members fresh(1);
   tokens::import(fresh[0], all.disk_of(2).records(), fresh.now());
   CHECK(fresh.read(0, set) == token_set{1});
+  all.cut({0});
+  CHECK_THAT(all.warning_of_export(2), Catch::EndsWith(": " + members::name(0)));
+}
+
+TEST_CASE("an export at a new node asks the voters that it learns of meanwhile") {
+  exporters all(3);
+  all.cut({2});
+  all.add(all.options);
+  CHECK_THAT(all.warning_of_export(3), Catch::EndsWith(": " + members::name(2)));
 }
 
 TEST_CASE("an export does not take a member for silent because frames are lost or reordered") {

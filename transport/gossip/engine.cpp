@@ -248,13 +248,13 @@ std::string engine::close(instant now) { return parts_->delivery.close(now); }
 bool engine::waiting() const { return parts_->delivery.active(); }
 
 export_wait engine::prepare_export(instant now) {
-  parts_->survey.ask_for_export(now);
+  parts_->exports.begin(now);
   return {{parts_->ledger.origins, parts_->ledger.gaps, parts_->ledger.recorder,
            [this](instant time) { return parts_->survey.has_expired_early(time); },
-           [this](instant time) { return parts_->survey.silent_nodes(time); }},
+           [this](instant time) { return parts_->exports.silent_nodes(time); }},
           [this](instant time) -> std::optional<export_wait::fetch> {
             const bool is_first = parts_->catching_up.expects_data(objects());
-            const auto missing = parts_->survey.missing_batches(time);
+            const auto missing = parts_->exports.missing_batches(time);
             if (!is_first && !missing) return std::nullopt;
             // The parts of a large update count, too. Whole batches count only if the export needs them.
             std::uint64_t count = (is_first ? 0 : *missing) + parts_->fragments.arriving_bytes();

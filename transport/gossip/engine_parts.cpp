@@ -56,7 +56,8 @@ void engine_parts::on_shown(const peer& by, std::span<const version_vector::entr
   if (by.answers_inquiries == false) ledger.survivors.on_old_peer();
   if (entries.empty() && !by.attached) ledger.copied.announce_leftovers(identity.id(), by.last_heard);
   holders.on_vector(by, entries, joining.done());
-  survey.on_vector(by, entries, whole != nullptr);
+  survey.on_vector(by, entries);
+  if (whole != nullptr || entries.empty()) exports.on_vector(by.id, entries);
 }
 
 void engine_parts::join(instant now) {

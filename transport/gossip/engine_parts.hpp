@@ -12,6 +12,7 @@
 #include "transport/gossip/ledger/ledger.hpp"
 #include "transport/gossip/ledger/loader.hpp"
 #include "transport/gossip/rounds/pushes.hpp"
+#include "transport/gossip/status/export_survey.hpp"
 #include "transport/gossip/status/usage_meter.hpp"
 
 namespace hearsay::gossip {
@@ -123,6 +124,7 @@ struct engine_parts {
   gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own,
                          ledger.gaps, ledger.durability, peers, out, seeds, catching_up, rounds, holders,
                          group, ledger.copied, comparison}};
+  export_survey exports{{options, ledger.origins, ledger.versions, peers, seeds, rounds, group, survey}};
   usage_meter usage{ledger.objects};
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
   limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};

@@ -29,7 +29,7 @@ class export_wait {
     const gossip::gaps& gaps;
     const std::optional<gossip::recorder>& recorder;
     std::function<bool(instant)> has_expired_early;              ///< see `survey`
-    std::function<std::set<std::string>(instant)> silent_nodes;  ///< likewise
+    std::function<std::set<std::string>(instant)> silent_nodes;  ///< see `export_survey`
   };
 
   /// Peers get this time to repair incomplete objects.

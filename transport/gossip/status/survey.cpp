@@ -73,10 +73,8 @@ void survey::ask(instant asked_before, bool voters_first, instant now) {
   if (due.empty()) return;
   std::ranges::stable_sort(due, {}, [](const auto& each) { return each.first; });
   if (voters_first && with_.group) {
-    std::stable_partition(due.begin(), due.end(), [this](const auto& each) {
-      const membership::member* const listed = with_.group->known().find(each.second->id);
-      return listed == nullptr || membership::has_vote(*listed);  // it may be a hidden member
-    });
+    std::stable_partition(due.begin(), due.end(),
+                          [this](const auto& each) { return may_vote(each.second->id); });
   }
   due.resize(std::min(due.size(), most_asked));
   last_asked_.clear();
@@ -101,94 +99,18 @@ bool survey::awaits_answers() const {
   });
 }
 
-void survey::ask_for_export(instant now) {
-  last_asked_.clear(), greeted_.clear(), goals_.clear();
+std::vector<replica_id> survey::ask_voters(instant now) {
+  last_asked_.clear(), greeted_.clear();
   ask(now, /*voters_first=*/true, now);
   greet_other_machines(most_asked, now);  // a majority may do without any few of them
-  for (const replica_id who : last_asked_) goals_[who];
-  for (const replica_id who : greeted_) goals_[who];
-  export_asked_ = export_repeated_ = now;
+  std::vector<replica_id> all = last_asked_;
+  all.insert(all.end(), greeted_.begin(), greeted_.end());
+  return all;
 }
 
-void survey::note_goal(replica_id who, std::span<const version_vector::entry> theirs) {
-  const auto found = goals_.find(who);
-  // A vector that comes before the answer to the hello may have waited while this process was stopped.
-  if (found == goals_.end() || of(who).awaited) return;
-  if (found->second && !found->second->is_outdated_by(theirs)) return;
-  std::vector<version_vector::entry>& lacking = found->second.emplace(theirs).lacking;
-  // A peer that has yet to hear of a fold lists origins that this node may have forgotten.
-  const auto is_unlisted = [&](const auto& fold) { return std::ranges::count(theirs, fold) == 0; };
-  if (!theirs.empty() && std::ranges::any_of(with_.versions.folds(), is_unlisted))
-    std::erase_if(lacking, [this](const auto& each) { return with_.versions.at(each.origin) == 0; });
-}
-
-const peer* survey::server() const {
-  return with_.peers.latest([](const peer& each) { return each.attached == role::server; });
-}
-
-// An export can begin right after the start of its node. Returns true if more peers are likely to come.
-bool survey::ask_latecomers(instant now) {
-  const bool is_client = role_rules(with_.options).relies_on_server;
-  seed_census seeds = with_.seeds.census(now);
-  if (is_client && server() != nullptr) seeds.peers.insert(server()->id);
-  for (const replica_id who : seeds.peers) {
-    if (!goals_.try_emplace(who).second) continue;
-    ask(*with_.peers.find(who), now);
-    export_asked_ = now;
-  }
-  return seeds.pending && (!is_client || server() == nullptr);
-}
-
-// A frame may be lost, or a vector may have overtaken the answer to the hello; see `note_goal`.
-void survey::repeat_questions(instant now) {
-  if (now < export_repeated_ + question_pause || now >= export_asked_ + export_patience) return;
-  export_repeated_ = now;
-  for (const auto& [who, answer] : goals_) {
-    const peer* const remote = answer ? nullptr : with_.peers.find(who);
-    if (remote != nullptr) of(who).awaited ? ask(*remote, now) : with_.rounds.ask_vector(*remote, now);
-  }
-}
-
-std::optional<std::uint64_t> survey::missing_batches(instant now) {
-  repeat_questions(now);
-  std::optional<std::uint64_t> missing;
-  if (ask_latecomers(now) && now < export_asked_ + export_patience) missing = 0;
-  for (const auto& [who, answer] : goals_) {
-    if (!answer) {
-      if (now < export_asked_ + export_patience) missing = missing.value_or(0);
-      continue;
-    }
-    for (const auto& [origin, sequence] : answer->lacking) {
-      if (const auto here = with_.origins.reached(origin); here < sequence)
-        missing = missing.value_or(0) + (sequence - here);
-    }
-  }
-  return missing;
-}
-
-// A majority of answers is not enough: one of them may come from a machine that has got a new disk since it
-// has confirmed a write.
-std::set<std::string> survey::silent_voters() const {
-  const voter_count listed = with_.group->voters();
-  std::set<std::string> names(listed.awaited.begin(), listed.awaited.end());
-  names.insert(listed.paused.begin(), listed.paused.end());
-  // In a large cluster, most members are not asked.
-  const auto is_silent = [this](replica_id who, bool seems_alive) {
-    const auto asked = goals_.find(who);
-    return asked != goals_.end() ? !asked->second : !seems_alive;
-  };
-  for (const auto& [name, newest] : with_.group->known().by_name()) {
-    const auto& [who, member] = *newest;
-    if (membership::has_vote(member) && member.status != membership::status::left &&
-        is_silent(who, member.here()))
-      names.emplace(name);
-  }
-  for (const hidden_members::voter& each : with_.group->hidden()) {
-    // The list may still have its predecessor.
-    is_silent(each.id, false) ? void(names.insert(each.name)) : void(names.erase(each.name));
-  }
-  names.erase(with_.options.members->name);
-  return names;
+bool survey::may_vote(replica_id who) const {
+  const membership::member* const listed = with_.group->known().find(who);
+  return listed == nullptr || membership::has_vote(*listed);
 }
 
 // Machines with new disks form a cluster of their own while the seed with the old data is down.
@@ -200,25 +122,6 @@ std::set<std::string> survey::unlisted_nodes(instant now) const {
       names.insert(each.name), endpoints.insert(each.endpoint);
   }
   for (std::string& seed : with_.seeds.down(endpoints, now)) names.insert(std::move(seed));
-  return names;
-}
-
-std::set<std::string> survey::silent_nodes(instant now) const {
-  if (role_rules(with_.options).relies_on_server) {
-    const auto asked = server() != nullptr ? goals_.find(server()->id) : goals_.end();
-    if (asked != goals_.end() && asked->second) return {};
-    return {"the server"};
-  }
-  std::set<std::string> names = unlisted_nodes(now);
-  if (!with_.group) return names;
-  // A new node, such as the copy of a shared folder, knows neither the seeds nor the past of its peers.
-  for (const auto& [who, answer] : goals_) {
-    const membership::member* const listed = with_.group->known().find(who);
-    if (names.empty() && answer && of(who).misses_nodes && listed != nullptr &&
-        (membership::has_vote(*listed) || is_own_keeper(with_.options, with_.peers.find(who))))
-      names.insert("a seed or a dead member of " + listed->profile.name);
-  }
-  names.merge(silent_voters());
   return names;
 }
 
@@ -259,11 +162,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
     answer.release =
         HEARSAY_VERSION_MAJOR * 1'000'000 + HEARSAY_VERSION_MINOR * 1'000 + HEARSAY_VERSION_PATCH;
   }
-  if (std::erase(greeted_, from.id) != 0) {
-    if (goals_.contains(from.id) && now < export_asked_ + export_patience)
-      export_asked_ = now;  // it is asked only now
-    return ask(from, now), answer;
-  }
+  if (std::erase(greeted_, from.id) != 0) return ask(from, now), answer;
   const auto found = body.answer ? records_.find(from.id) : records_.end();
   if (found == records_.end() || !found->second.asked) return answer;
   record& known = found->second;
@@ -286,9 +185,8 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   return answer;
 }
 
-void survey::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool is_whole) {
+void survey::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
   const instant now = from.last_heard;
-  if (is_whole || theirs.empty()) note_goal(from.id, theirs);
   // A peer lists no origin that it has folded. Versions before 0.4 drop origins without a fold.
   const bool may_omit = from.handles_churn == false || std::ranges::any_of(theirs, [this](const auto& each) {
                           return each.is_fold() && with_.origins.reached(each.origin) == 0;

@@ -51,8 +51,7 @@ class survey {
   };
 
   static constexpr std::size_t most_asked = 32;  ///< peers in one call of `ask`
-  static constexpr duration export_patience = std::chrono::seconds(1);
-  /// A bit in the answer to `hello::asks_status`: a node is down that the list of members does not name.
+  /// A bit in the answer to `hello::asks_status`: the sender has `unlisted_nodes`.
   static constexpr std::uint64_t misses_nodes = hello::awaits_copy << 1;
 
   /// What this node knows of a peer.
@@ -78,45 +77,35 @@ class survey {
   void ask(instant now);
   /// True while a peer that `ask` has just chosen has not answered.
   bool awaits_answers() const;
-  /// Asks at once, voters first, and notes what each answer shows that this node lacks.
-  void ask_for_export(instant now);
-  /// Counts the batches in these answers that have yet to arrive. Returns nothing once all are here, and each
-  /// peer has answered or `export_patience` is over. Repeats the questions, and asks the seeds and the server
-  /// that have become peers since.
-  std::optional<std::uint64_t> missing_batches(instant now);
-  /// The nodes that may keep confirmed writes which none of these answers shows: voters that are dead, have
-  /// left for now or are silent, seeds that are down, and the server of a client.
-  std::set<std::string> silent_nodes(instant now) const;
-  /// True if these answers show that the clock of this machine has ended entries too early.
+  /// Like `ask`, but prefers voters, and makes no pause. Returns the nodes that it has asked or greeted.
+  std::vector<replica_id> ask_voters(instant now);
+  /// Asks one more peer.
+  void ask(const peer& remote, instant now);
+  /// Requires a list of members. True for a peer that is not in it, too, because it may be a hidden member.
+  bool may_vote(replica_id who) const;
+  /// The seeds that are down and the dead members, if the list of members does not have them.
+  std::set<std::string> unlisted_nodes(instant now) const;
+  /// True if the answers show that the clock of this machine has ended entries too early.
   bool has_expired_early(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
   const char* doubt() const;
   /// Takes a hello. Returns the one that answers it.
   hello on_hello(const peer& from, const hello& body, instant now);
   /// Takes the entries in which the version vector of a peer may differ from this node's.
-  void on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool is_whole);
+  void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
 
   /// Returns what is known of a peer, or an empty record.
   const record& of(replica_id who) const;
 
  private:
   record& record_for(replica_id who);
-  std::set<std::string> silent_voters() const;
-  std::set<std::string> unlisted_nodes(instant now) const;
-  const peer* server() const;
-  bool ask_latecomers(instant now);
-  void repeat_questions(instant now);
   void ask(instant asked_before, bool voters_first, instant now);
-  void ask(const peer& remote, instant now);
   void greet_other_machines(std::size_t most_peers, instant now);
-  void note_goal(replica_id who, std::span<const version_vector::entry> theirs);
 
   const needs with_;
   std::map<replica_id, record> records_;
   std::vector<replica_id> last_asked_;
   std::vector<replica_id> greeted_;  // members that are asked as soon as they have become peers
-  std::map<replica_id, std::optional<goal>> goals_;  // of the last export; nothing until the peer answers
-  instant export_asked_{0}, export_repeated_{0};
 };
 
 }  // namespace hearsay::gossip
