@@ -6,17 +6,16 @@
 #include <charconv>
 #include <cstdint>
 #include <filesystem>
+#include <fstream>
+#include <iomanip>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 
 #include "transport/settings/default_port.hpp"
-#include "transport/system/locked_file.hpp"
 
 namespace program {
 namespace {
-
-using hearsay::transport::locked_file;
 
 constexpr std::string_view scheme = "tcp://";
 
@@ -36,11 +35,11 @@ std::uint16_t port_in(std::string_view text) {
   return error == std::errc() && end == text.data() + text.size() ? port : 0;
 }
 
-std::uint16_t last_port(const hearsay::node_options& options) try {
-  const std::string line = is_named_by_chance(options) ? locked_file::text_of(port_file(options)) : "";
-  return port_in(std::string_view(line).substr(0, line.find('\n')));
-} catch (const std::filesystem::filesystem_error&) {  // the node says what is wrong with the folder
-  return 0;
+std::uint16_t last_port(const hearsay::node_options& options) {
+  constexpr int longest = 8;
+  std::string word;
+  if (is_named_by_chance(options)) std::ifstream(port_file(options)) >> std::setw(longest) >> word;
+  return port_in(word);
 }
 
 }  // namespace
@@ -58,20 +57,21 @@ hearsay::node start_at_last_port(const hearsay::node_options& options) {
   return hearsay::node(options);
 }
 
-void save_port(const hearsay::node_options& options, const hearsay::node& running, log_format format) try {
-  const std::string endpoint = running.endpoint();
+void save_port(const hearsay::node_options& options, const hearsay::node& running, log_format format) {
+  const std::string& endpoint = running.endpoint();
   if (!is_named_by_chance(options) || !endpoint.starts_with(scheme)) return;
   const std::string address = endpoint.substr(0, endpoint.find('/', scheme.size()));  // a key may follow
   const std::uint16_t port = port_in(address.substr(address.rfind(':') + 1));
-  if (const std::uint16_t last = last_port(options); last != 0 && last != port) {
+  const std::uint16_t last = last_port(options);
+  if (last != 0 && last != port) {
     write_log(
         format, log_level::warning,
         fmt::format("the port {} of the last run is taken, so this agent has a new name. Remove the old "
                     "one with 'hearsay forget', and pass --name to keep a name",
                     last));
   }
-  if (const auto file = locked_file::try_lock(port_file(options))) file->write(fmt::format("{}\n", port));
-} catch (const std::filesystem::filesystem_error&) {  // a full disk must not keep the agent from starting
+  // A full disk must not keep the agent from starting, so a failure is ignored.
+  if (port != last) std::ofstream(port_file(options)) << port << '\n';
 }
 
 }  // namespace program
