@@ -222,7 +222,9 @@ std::optional<backup> deployment::export_from(process& at) {
   const moment taken = judge.now();
   at.node->flush(now());
   gossip::export_wait waiting = at.node->prepare_export(now());
-  require(run(10min, [&] { return waiting.ready(now()); }), "an export does not end");
+  // Like a node, this also looks while nothing happens.
+  for (const instant begun = now(); !run(10ms, [&] { return waiting.ready(now()); });)
+    require(now() - begun < 10min, "an export does not end");
   if (!waiting.flaw().empty()) return std::nullopt;
   const backup made{records_of(at), at.disk, taken, at.space, waiting.warning()};
   if (!made.warning.empty()) note(at.name, "warns of its export", made.warning);
