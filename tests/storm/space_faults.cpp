@@ -192,7 +192,37 @@ void spaces::damage() {
   settle();
 }
 
+void spaces::return_after_a_day(const std::function<void()>& meanwhile) {
+  server &first = servers.front(), &second = servers.at(1);
+  stop(second);
+  meanwhile();
+  process& user = processes.front();
+  start(user);
+  run(30s, [&] { return user.node->caught_up(); });
+  for (subject* each : subjects_of(user.space)) edit(user, *each), edit(user, *each);
+  // The server makes a checkpoint, so the edits leave its log.
+  for (int left = 20; left > 0; --left) {
+    handle(*user.node, kind::map, "ballast", now())
+        .apply({{"do", "set"}, {"key", ""}, {"value", std::string(2'000, '.')}}, now());
+    run(100ms);
+  }
+  sync(user, 2);
+  for (process& each : processes) kill(each);
+  run(30h);
+  note(second.machine.name, "returns after a day");
+  second.machine.start();
+  const auto is_clean = [&] {
+    const hearsay::spaces::server_stats status = second.machine.core->stats();
+    return status.partners == 1 && status.comparing == 0;
+  };
+  require(run(10min, is_clean), "the status of a server that returns never gets clean");
+  first.machine.crash();
+  check_copy(*second.machine.core->copy_of(user.space, now())(), user.space, first.disk);
+  settle();
+}
+
 void spaces::operate(const std::function<void()>& meanwhile) {
+  if (servers.size() > 2 && moved_.empty() && draw.one_in(4)) return_after_a_day(meanwhile);
   const std::string space = draw.any_of(names);
   const std::vector<server*> homes = servers_of(space);
   switch (draw.below(destroys ? 8 : 3)) {

@@ -36,6 +36,8 @@ class spaces : public deployment {
   /// Deletes a space by mistake, and restores its servers.
   void delete_and_restore(const std::string& space);
   void damage();
+  /// Lets the second server return after a day, and stops the first one as soon as the status allows that.
+  void return_after_a_day(const std::function<void()>& meanwhile);
   /// Moves a space to the further server, and deletes it on the old ones.
   void move(const std::string& space, bool trusts_status);
 

@@ -7,6 +7,8 @@
 #include <memory>
 #include <utility>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -457,8 +459,12 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
     const missed_receipts missed(*mine, receipts, with_.identity.wall(), with_.options);
     run_->missed |= mine->state && missed.any;
     // No server looks at the entries of a reader, which could make it erase any key in that way.
+    const peer* const source = with_.peers.find(run_->peer);
+    const bool judges_itself =
+        with_.identity.reads_only() || (role_rules(with_.options).erases_own_dead_entries &&
+                                        source != nullptr && source->attached == role::server);
     with_.questions.notes_on(found.object).needs_all |=
-        missed.old && with_.identity.reads_only() && mine->state && asked.tells == question::about::sum;
+        missed.old && judges_itself && mine->state && asked.tells == question::about::sum;
   }
   const bool more = next.counter != 0 && asked.receipts->from < next && !with_.copies.refused(found.object);
   with_.questions.notes_on(found.object).has_receipts = !more;

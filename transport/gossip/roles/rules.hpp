@@ -54,6 +54,9 @@ class role_rules {
   /// One client with a fast clock would stop the confirmations for all. An audit finds what it has ended
   /// early.
   bool inherits_doubts = !server_;
+  /// A server has no time of catching up, and its spaces can sleep before an audit. So it cannot
+  /// leave its dead entries to the turn of a partner.
+  bool erases_own_dead_entries = server_;
   /// The timers of a hidden tab are too slow to renew its presence in time.
   bool reminds_of_presence = server_;
 
