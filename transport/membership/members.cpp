@@ -243,8 +243,9 @@ std::map<std::string_view, const members::map::value_type*> members::by_name() c
   const auto rank = [](const member& each) { return std::pair(each.here(), each.profile.since); };
   std::map<std::string_view, const map::value_type*> found;
   for (const auto& each : members_) {
-    // The horizon has passed the profile of such a member, and will pass its status.
-    if (each.second.profile_time == timestamp() && each.second.status >= status::dead) continue;
+    // The horizon has passed the profile of such a member, or a crash has lost it. No node watches it, so an
+    // accusation would never end.
+    if (each.second.profile_time == timestamp() && each.second.status != status::alive) continue;
     // Or the other way round, after a change of its tags. Nobody would ever declare it dead again.
     if (each.second.incarnation == timestamp()) continue;
     const map::value_type*& latest = found[each.second.profile.name];

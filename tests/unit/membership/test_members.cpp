@@ -188,6 +188,15 @@ TEST_CASE("a member whose status the horizon has passed does not count again by 
   CHECK(list.by_name().empty());
 }
 
+TEST_CASE("an accusation without the profile of its member adds no name", "[members]") {
+  world w;
+  members list;
+  list.announce(w.a, w.profile);
+  const members accusation = list.accuse(w.b, w.a.id());
+  REQUIRE(accusation.find(w.a.id()) != nullptr);
+  CHECK(accusation.by_name().empty());
+}
+
 TEST_CASE("a member whose status the horizon has passed gives up its name", "[members]") {
   world w;
   members list;
