@@ -240,7 +240,10 @@ std::optional<backup> deployment::export_from(process& at) {
 backup deployment::whole_export_from(process& at) {
   const std::optional<backup> file = export_from(at);
   require(file.has_value(), "an export fails in a healthy deployment");
-  require(file->warning.empty(), "in a healthy deployment, " + file->warning);
+  // A job that is killed before it has met a disk stays a dead voter, which this operator does not forget.
+  const auto dead = static_cast<std::size_t>(gossip::problem_kind::member_dead);
+  require(file->warning.empty() || at.node->status(now()).problem_counts.at(dead) != 0,
+          "in a healthy deployment, " + file->warning);
   return *file;
 }
 
