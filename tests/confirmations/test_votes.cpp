@@ -2,6 +2,7 @@
 //
 // Which members count in a majority, and for `leave`.
 #include "tests/confirmations/members.hpp"
+#include "transport/membership/votes.hpp"
 
 namespace confirmation_scenes::votes {
 
@@ -21,6 +22,17 @@ struct with_jobs : members {
   bool has_majority(std::size_t i) { return sync(i, gossip::copy_count::majority); }
   std::size_t voters(std::size_t i) { return (*this)[i].sync(gossip::copy_count::majority, now())->voters; }
 };
+
+// After a power failure, the disk of the keeper may have only the first announcement.
+TEST_CASE("a process of a shared folder abstains before its keeper has answered") {
+  with_jobs all(2);
+  gossip::options of_mirror = all.options;
+  of_mirror.seeds = {members::name(0)};
+  of_mirror.mirror = true;
+  all.add(gossip::options());
+  all.restart_without_disk(2, of_mirror);
+  CHECK_FALSE(hearsay::membership::has_vote(*all[2].known_members().find(all[2].self().id())));
+}
 
 TEST_CASE("a restore needs a majority that includes the members which have left for now") {
   with_jobs all(3);

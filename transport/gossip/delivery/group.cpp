@@ -9,6 +9,7 @@
 #include <stdexcept>
 
 #include "transport/gossip/delivery/tag_names.hpp"
+#include "transport/gossip/roles/rules.hpp"
 #include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
@@ -66,7 +67,7 @@ group::group(const needs& with, std::shared_ptr<replicated<membership::members>>
   detector_.lacks_batches = [this](replica_id who) {
     return with_.holders.of(who).acked < with_.own.sealed();
   };
-  abstains_ = with_.standings.own().abstains;
+  abstains_ = abstains();
   if (with_.options.storage && !known().all().empty()) {
     const auto lead = std::chrono::duration_cast<std::chrono::milliseconds>(with_.options.max_clock_lead);
     electorate_.on_restart(
@@ -93,6 +94,11 @@ void group::bury_predecessors(instant now) {
   }
   for (const replica_id who : earlier)
     update([who](auto& all, replica& me) { return all.declare_dead(me, who); }, now);
+}
+
+// A mirror does not wait to hear of a disk, since the others may keep only its first announcement.
+bool group::abstains() const {
+  return with_.standings.own().abstains || !role_rules(with_.options).counts_as_copy;
 }
 
 membership::profile group::profile() const {
@@ -332,12 +338,12 @@ void group::tick(instant now) {
 
 instant group::next() const {
   const bool due = !changed_.empty() || detector_.has_intents() || known().horizon() != horizon_ ||
-                   abstains_ != with_.standings.own().abstains;
+                   abstains_ != abstains();
   return due ? instant{0} : std::min(detector_.next(), reunion_.next());
 }
 
 void group::run_intents(instant now) {
-  if (const bool abstains = with_.standings.own().abstains; std::exchange(abstains_, abstains) != abstains)
+  if (std::exchange(abstains_, abstains()) != abstains())
     update([&](auto& all, replica& me) { return all.retag(me, with_own_tags(own_.tags)); }, now);
   for (;;) {
     const bool pruned = std::exchange(horizon_, known().horizon()) != known().horizon();

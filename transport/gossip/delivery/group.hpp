@@ -143,6 +143,7 @@ class group {
  private:
   template <class Change>
   void update(Change change, instant now);
+  bool abstains() const;
   membership::profile profile() const;
   std::vector<hidden_members::voter> all_hidden() const;
   membership::tag_map with_own_tags(membership::tag_map tags) const;
