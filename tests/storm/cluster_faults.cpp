@@ -210,6 +210,7 @@ void cluster::interrupt_first_copy() {
   }
   constexpr std::size_t bytes = 60'000;
   add_ballast(source, bytes);
+  run(1s);  // until it is on the disk, a copy would leave it out
   network.set({.bytes_per_second = bytes / 10});
   start(copier);
   run(3s);
