@@ -167,6 +167,24 @@ TEST_CASE("a store compacts an object through one writer after the other") {
   CHECK(all.read(0, map) == all_tokens);
 }
 
+TEST_CASE("a store compacts the batches of a forgotten origin although its request to merge them was lost") {
+  const auto seed = GENERATE(range<std::uint64_t>(1, 9));
+  CAPTURE(seed);
+  members all(2, {.set_aside_bytes = 30'000}, seed);
+  all.cut({0});
+  all.churn(1, 18);
+  all.restart_with_data(1, all.options);  // no node has the map open
+  all.heal();
+  all.run_for(90min);
+  REQUIRE(all[0].objects().set_aside_bytes() > 20'000);
+  all.set({.loss = 0.4});
+  all.read(1, map);
+  all.run_for(5min);
+  all.set({});
+  all.run_for(5min);
+  CHECK(all[0].objects().set_aside_bytes() < 15'000);
+}
+
 TEST_CASE("the snapshot of an unopened map brings back no entry whose tombstone has expired") {
   members all(2, {.log_bytes = 0, .checkpoint_bytes = 0});
   all.write(1, map, 1);

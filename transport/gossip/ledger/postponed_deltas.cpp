@@ -61,8 +61,8 @@ bool postponed_deltas::keep_snapshot(object_table::row* to, delta_parts parts, c
   for (set_aside_delta& each : before) set_aside(to, std::move(each), {}, now);
   to->second.compacted = 0;
   for (const set_aside_delta& each : to->second.waiting.all()) {
-    if (!each.is_named_in(with_.versions))
-      to->second.compacted += each.memory();  // the peer will get the others
+    // The peer will get the batches, or merge them when it is asked again. Its answer may have been lost.
+    if (each.batch == dot()) to->second.compacted += each.memory();
   }
   return true;
 }

@@ -27,7 +27,6 @@ class postponed_deltas {
     const gossip::options& options;
     counters& stats;
     event_list& events;
-    const version_vector& versions;
     object_table& objects;
   };
 
