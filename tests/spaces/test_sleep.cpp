@@ -259,4 +259,35 @@ TEST_CASE_METHOD(one_server,
   CHECK(shows(bob, {"milk", "tea"}, 1min));
 }
 
+TEST_CASE("a reader whose unopened object has the batches of forgotten writers lets its space sleep") {
+  using map = hearsay::lww_map<int, std::string>;
+  world all;
+  all.make_object = [](const std::string& name, std::uint32_t, const hearsay::wire::limits& most) {
+    return name == "map" ? std::make_shared<gossip::replicated<map>>(name, most) : nullptr;
+  };
+  all.add_server();
+  device& bob = all.add_device({"bob", "list", spaces::right::read, 1000h});
+  all.run(5s);
+  bob.crash();
+  gossip::options options{.endpoint = "client", .storage = bob.disk};
+  options.role = gossip::role::reader;
+  options.set_aside_bytes = 400'000;
+  hearsay::replica me({1}, hearsay::clock([&] { return all.wall(); }));
+  bob.engine = std::make_unique<gossip::engine>(options, std::move(me), 1, all.now);
+  bob.connect();
+  for (int visit = 0; visit < 80; ++visit) {
+    device& ann = all.add_device({"ann" + std::to_string(visit)});
+    REQUIRE(all.run(10s, [&] { return ann.engine->caught_up(); }));
+    const auto put = [&](map& to, hearsay::replica& by) { to.put(by, visit % 25, std::string(2'000, 'x')); };
+    ann.engine->update(ann.engine->open<map>("map", all.now), put, all.now);
+    ann.serve();
+    REQUIRE(ann.sync());
+    all.run(1s), ann.crash(), all.run(visit % 40 == 39 ? duration(26h) : 1s);
+  }
+  REQUIRE(bob.engine->objects().set_aside_bytes() > 175'000);  // enough for a compaction
+  const std::size_t before = bob.engine->stats().payload_in;
+  all.run(1h);
+  CHECK(bob.engine->stats().payload_in == before);
+}
+
 }  // namespace spaces_test::sleep_test

@@ -73,7 +73,7 @@ struct ledger {
 
   // The way of a delta into an object.
   stamp_check stamps{{options, identity}};
-  postponed_deltas postponed{{options, stats, events, objects}};
+  postponed_deltas postponed{{options, stats, events, identity, objects}};
   gossip::merger merger{{options, stats, events, identity, origins, objects, gaps, unbatched, ttls, flushes,
                          stamps, postponed}};
   unused_objects unused{{options, objects, postponed}};

@@ -62,7 +62,8 @@ bool postponed_deltas::keep_snapshot(object_table::row* to, delta_parts parts, c
   to->second.compacted = 0;
   for (const set_aside_delta& each : to->second.waiting.all()) {
     // The peer will get the batches, or merge them when it is asked again. Its answer may have been lost.
-    if (each.batch == dot()) to->second.compacted += each.memory();
+    // But it takes nothing from a reader, which would fetch one snapshot after the other.
+    if (each.batch == dot() || with_.identity.reads_only()) to->second.compacted += each.memory();
   }
   return true;
 }

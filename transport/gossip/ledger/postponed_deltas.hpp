@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include <hearsay/gossip/detail/identity.hpp>
 #include <hearsay/gossip/detail/ledger/object_table.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/event.hpp>
@@ -27,6 +28,7 @@ class postponed_deltas {
     const gossip::options& options;
     counters& stats;
     event_list& events;
+    const gossip::identity& identity;
     object_table& objects;
   };
 
