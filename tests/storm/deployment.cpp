@@ -241,8 +241,12 @@ backup deployment::whole_export_from(process& at) {
   const std::optional<backup> file = export_from(at);
   require(file.has_value(), "an export fails in a healthy deployment");
   // A job that is killed before it has met a disk stays a dead voter, which this operator does not forget.
-  const auto dead = static_cast<std::size_t>(gossip::problem_kind::member_dead);
-  require(file->warning.empty() || at.node->status(now()).problem_counts.at(dead) != 0,
+  // And a node with an old disk can remember a dead member that all others have forgotten.
+  const auto has_dead_member = [this](const process& each) {
+    const auto dead = static_cast<std::size_t>(gossip::problem_kind::member_dead);
+    return each.node != nullptr && each.node->status(now()).problem_counts.at(dead) != 0;
+  };
+  require(file->warning.empty() || std::ranges::any_of(processes, has_dead_member),
           "in a healthy deployment, " + file->warning);
   return *file;
 }

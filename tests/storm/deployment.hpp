@@ -106,7 +106,7 @@ class deployment {
   view view_in(const backup& file, const subject& which, bool with_defaults = false) const;
   /// Returns nothing if the node says that the export is incomplete.
   std::optional<backup> export_from(process& at);
-  /// The same in a healthy deployment, where there is no flaw, and no warning unless the status has a dead
+  /// The same in a healthy deployment, where there is no flaw, and no warning unless a status has a dead
   /// member.
   backup whole_export_from(process& at);
   /// @}
