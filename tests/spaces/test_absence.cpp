@@ -71,4 +71,29 @@ TEST_CASE("a server that was away for a day has no erased keys once its status i
   CHECK(std::ssize(stored) == size);
 }
 
+TEST_CASE("the same holds if a client has brought the news, and has not looked for erased keys") {
+  absent_server site(2);
+  device& bob = site.all.add_device({"bob"}, {site.first.name});
+  site.all.run(10s);
+  bob.crash();
+  site.all.run(2min);
+  site.first.stop();
+  site.second.start();
+  bob.servers = {site.second.name};
+  const auto maker = std::exchange(site.all.make_object, nullptr);  // so that Bob does not open the map
+  bob.start();
+  site.all.make_object = maker;
+  REQUIRE((site.all.run(1min, [&] { return bob.engine->caught_up(); }) && bob.sync()));
+  site.all.run(1min);
+  bob.crash();
+  site.all.run(2min);
+  REQUIRE(site.stored_at(site.second).contains(0));
+  if (GENERATE(false, true)) site.second.crash(), site.second.start();
+  site.first.start();
+  REQUIRE(site.all.run(5min, [&] { return site.has_clean_status(); }));
+  site.first.crash(), site.second.crash();
+  site.second.start();
+  CHECK_FALSE(site.stored_at(site.second).contains(0));
+}
+
 }  // namespace spaces_test::absence_test

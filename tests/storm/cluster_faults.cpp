@@ -227,6 +227,43 @@ void cluster::interrupt_first_copy() {
   settle();
 }
 
+// A member misses the erasure of a key for a day, and is killed while it catches up, or when it has
+// confirmed.
+void cluster::return_after_a_day() {
+  process &writer = processes.front(), &third = processes.at(1), &away = processes.at(2);
+  // A log would still have the tombstone. A peer finds dead entries only in the objects that it has opened.
+  if (options_.log_bytes > 40'000 || !third.opens || !away.opens) return;
+  open(writer, ballast_).apply({{"do", "set"}, {"key", "old"}, {"value", ""}}, now());
+  open(third, ballast_);
+  settle();
+  kill(away);
+  open(writer, ballast_).apply({{"do", "set"}, {"key", "old"}, {"value", nullptr}}, now());
+  for (const std::size_t bytes : {options_.log_bytes, options_.log_bytes, std::size_t{0}})
+    add_ballast(writer, bytes), run(2s);
+  run(1min);
+  network.sleep_for(30h);
+  run(3min);
+  note(away.name, "returns after a day");
+  const bool confirms = draw.one_in(2);
+  for (process& each : processes) {
+    if (confirms && &each != &writer) kill(each);
+  }
+  start(away);
+  if (draw.one_in(2)) open(away, ballast_);
+  run(10s, [&] { return away.node->stats().transfers != 0; });
+  if (confirms) {
+    require(sync(writer, 2, 2min).has_value(), "a member that returns confirms nothing");
+    isolate(away);
+  } else {
+    run(draw.up_to(3 * (disk_time_ + links_.latency_max)));
+  }
+  start(away);
+  require(confirms || run(2min, [&] { return away.node->caught_up(); }),
+          "a member that returns does not catch up");
+  require(!open(away, ballast_).value().contains("old"), "a member keeps a key that was erased a day ago");
+  settle();
+}
+
 // True for a cluster of three named members, each of which is one process with a disk.
 bool cluster::has_three_disks() {
   const auto is_plain = [this](const process& each) {
@@ -310,6 +347,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (destroys && draw.one_in(8)) interrupt_first_copy();
   if (destroys && has_three_disks() && draw.one_in(3)) leave_beside_removed_folder();
   if (has_three_disks() && draw.one_in(4)) export_without_old_member();
+  if (has_three_disks() && draw.one_in(2)) return_after_a_day();
   if (has_three_disks() && draw.one_in(4)) restore_beside_paused_members();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {

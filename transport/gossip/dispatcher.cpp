@@ -138,7 +138,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::fetch:
       return on_fetch(*from, body(fetch()), now);
     case kind::chunk:
-      return with_.comparison.on_chunk(*from, body(chunk()), now);
+      return on_chunk(*from, body(chunk()), now);
     case kind::presence:
       return on_presence(*from, body(presence()), /*frees_places=*/true, now);
     case kind::fragment:
@@ -299,6 +299,12 @@ void dispatcher::on_fetch(peer& from, fetch body, instant now) {
   with_.answers.on_fetch(from, std::move(body), now);
 }
 
+void dispatcher::on_chunk(peer& from, chunk body, instant now) {
+  // Such a peer confirms nothing until this comparison has ended.
+  if (with_.comparison.is_judging() && with_.comparison.awaits(from)) with_.delivery.progressed(now);
+  with_.comparison.on_chunk(from, std::move(body), now);
+}
+
 void dispatcher::on_offer(peer& from, const offer& body, instant now) {
   with_.rounds.answered_by(from);
   with_.comparison.on_offer(from, body, now);
@@ -367,7 +373,7 @@ void dispatcher::on_fragment(peer& from, fragment body, instant now) {
   }
   auto answer = read<chunk>(*whole, with_.options.wire);
   answer.answers = 0;
-  with_.comparison.on_chunk(from, std::move(answer), now);
+  on_chunk(from, std::move(answer), now);
 }
 
 void dispatcher::on_next(peer& from, next_fragment body, instant now) {

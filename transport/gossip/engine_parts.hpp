@@ -50,7 +50,7 @@ struct engine_parts {
                            ledger.unbatched, ledger.own, ledger.postponed, ledger.retention, peers, out,
                            fragments}};
   gossip::copies copies{{options, events, identity, ledger.origins, ledger.objects, ledger.gaps,
-                         ledger.logged, ledger.postponed, ledger.direct, ledger.copied}};
+                         ledger.logged, ledger.postponed, ledger.direct, ledger.copied, ledger.durability}};
   gossip::compaction compaction{
       {options, random, ledger.versions, ledger.objects, ledger.gaps, ledger.postponed, peers, out}};
   gossip::questions questions{{options, ledger.objects, ledger.retention, copies}};
@@ -78,8 +78,9 @@ struct engine_parts {
   batch_requests requests{{options, ledger.origins, ledger.versions, peers, fragments}};
   gossip::rounds rounds;
   gossip::pushes pushes{{options, ledger.versions, peers, rounds, sender}};
-  partner_copies partners{{ledger.durability, peers, standings, goals, rounds}};
-  dead_entries dead{{identity, out, ledger.durability, copies, goals}};
+  dead_entries dead{
+      {options, identity, ledger.copied, ledger.durability, peers, out, standings, copies, goals}};
+  partner_copies partners{{ledger.durability, peers, standings, goals, rounds, dead}};
   gossip::rejoining rejoining{{options, identity, peers, out, seeds, goals, rounds}};
   gossip::catching_up catching_up;
 
@@ -93,7 +94,7 @@ struct engine_parts {
                                  tickets}};
   std::unique_ptr<gossip::group> group;  ///< null without members
   gossip::inquiries inquiries{{options, identity, ledger.origins, ledger.durability, peers, out, joining,
-                               rounds, pushes, holders, group},
+                               rounds, pushes, dead, holders, group},
                               [this](confirmation& answer) { delivery.describe(answer); }};
   gossip::delivery delivery{{options,
                              identity,
@@ -122,8 +123,8 @@ struct engine_parts {
 
   // status/
   gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own,
-                         ledger.gaps, ledger.durability, peers, out, seeds, catching_up, rounds, holders,
-                         group, ledger.copied, comparison}};
+                         ledger.gaps, ledger.durability, peers, out, seeds, catching_up, dead, rounds,
+                         holders, group, ledger.copied, comparison}};
   export_survey exports{{options, ledger.origins, ledger.versions, peers, seeds, rounds, group, survey}};
   usage_meter usage{ledger.objects};
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};

@@ -23,7 +23,7 @@ bool differences::compare(const loaded_space& awake, std::uint64_t confirmed, bo
     // A partner at which the space rests answers no digest with the same hash.
     const bool is_merged = engine.has_caught_up_with(link{partner}.endpoint()) ||
                            (each.theirs && each.theirs->vector == engine.versions().hash() &&
-                            engine.objects().incomplete().empty());
+                            engine.objects().incomplete().empty() && !engine.lags());
     if (is_merged) each.ends_with = std::min(each.ends_with, awake.storage().last_write());
   }
   const auto is_saved = [&](const auto& each) { return confirmed >= each.second.ends_with; };

@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "transport/gossip/comparison/missed_receipts.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {

@@ -9,6 +9,7 @@
 #include <iterator>
 #include <utility>
 
+#include "transport/gossip/comparison/missed_receipts.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -253,7 +254,13 @@ bool copies::hand_over(const object_key& key, const snapshot_source* whole, inst
     held.parts.decoded.resize(live);
     return false;
   }
-  if (lacked.old && !worst_missed_.beside_old_writes) worst_missed_ = lacked;
+  // A disk can have entries without receipts. A new node has old entries only from the log of a peer, which
+  // may have a put and lack its erase.
+  if (with_.durability.had_caught_up() ? lacked.old : lacked.beside_old_writes) {
+    assert(whole != nullptr && "half a copy has no receipts");
+    source_of_old_receipts_ = whole->peer;
+    with_.durability.note_dead_entries();
+  }
   if (!result.refused && whole != nullptr) with_.gaps.close(key, held.missed);
   assert(held.size <= size_);
   size_ -= held.size;

@@ -17,9 +17,9 @@
 #include <hearsay/gossip/message.hpp>
 #include <hearsay/gossip/options.hpp>
 
-#include "transport/gossip/comparison/missed_receipts.hpp"
 #include "transport/gossip/ledger/copy_intake.hpp"
 #include "transport/gossip/ledger/direct_writes.hpp"
+#include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/log_reader.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
@@ -45,6 +45,7 @@ class copies {
     const postponed_deltas& postponed;
     direct_writes& direct;
     copy_intake& copied;
+    gossip::durability& durability;
   };
 
   /// After this many comparisons in a row whose parts were dropped, the objects take the parts as they are.
@@ -93,8 +94,8 @@ class copies {
   bool empty() const { return copies_.empty(); }
   /// True if no complete object waits any more.
   bool handed_over() const { return complete_.empty() && due_.empty(); }
-  /// The worst that any object of this process has turned out to lack when it took a copy.
-  const missed_receipts& worst_missed() const { return worst_missed_; }
+  /// The peer whose copy has last caused `durability::note_dead_entries`, or 0.
+  replica_id source_of_old_receipts() const { return source_of_old_receipts_; }
 
   /// The parts with unseen events of an object, all decoded. Decodes one part in each call, and returns
   /// nothing until it is done.
@@ -153,7 +154,7 @@ class copies {
   std::set<object_key> complete_;
   std::map<object_key, std::shared_ptr<const condition>> due_;
   std::map<object_key, gap_cause> refused_;
-  missed_receipts worst_missed_;
+  replica_id source_of_old_receipts_{};
   bool has_last_batches_ = false;
   instant next_ = instant::max();
   unsigned drops_ = 0;

@@ -63,6 +63,8 @@ void inquiries::answer(replica_id sender, const inquiry& asked) {
     std::ranges::transform(asked.batches, body.kept.begin(),
                            [&](const auto& each) { return with_.joining.show(each, sender); });
     body.expired_until = 0, body.standing &= ~hello::has_expired_early;  // it is no copy in any case
+  } else if (with_.dead.withholds_from(asked.asker, asked_at_)) {
+    std::ranges::fill(body.kept, 0);
   }
   if (const std::string* const to = endpoint_of(sender)) with_.out.send(*to, body);
 }

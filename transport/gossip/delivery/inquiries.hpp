@@ -19,6 +19,7 @@
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/rounds/dead_entries.hpp"
 #include "transport/gossip/rounds/joining.hpp"
 #include "transport/gossip/rounds/pushes.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
@@ -41,6 +42,7 @@ class inquiries {
     gossip::joining& joining;
     gossip::rounds& rounds;
     gossip::pushes& pushes;
+    dead_entries& dead;
     gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;
   };

@@ -36,7 +36,7 @@ void durability::checkpoint(bool expects_peers, instant now) {
 
   with_.recorder->finish(with_.identity.time().last(), with_.stamps.accepted(), expects_peers,
                          std::bind_front(&own_writes::runs_of, &with_.written));
-  save_caught_up();
+  save_notes();
 }
 
 void durability::note_caught_up() {
@@ -46,8 +46,8 @@ void durability::note_caught_up() {
 
 void durability::note_copied() {
   copied_ = true;
-  forgets_sources_ |= !std::exchange(sources_, {}).empty();
-  if (with_.recorder) save_caught_up();
+  if (!std::exchange(sources_, {}).empty()) outdated_.insert(records::kind::sources);
+  if (with_.recorder) save_notes();
 }
 
 bool durability::has_lost_records() const { return !copied_ && lack() != nullptr && !lack()->had.empty(); }
@@ -76,20 +76,41 @@ void durability::save_sources() {
   with_.recorder->write_notes();
 }
 
+// With the receipts on its disk, the next process would find none that it lacks.
+void durability::note_dead_entries() {
+  if (std::exchange(dead_entries_, true)) return;
+  outdated_.erase(records::kind::dead_entries);
+  if (with_.recorder) with_.recorder->note(records::kind::dead_entries, wire::encode(true));
+}
+
+void durability::forget_dead_entries() {
+  dead_entries_ = false;
+  if (!with_.recorder) return;
+  outdated_.insert(records::kind::dead_entries);
+  with_.recorder->write_notes();  // a write cannot remove its own records
+  save_notes();
+}
+
+void durability::restore(const records::content& saved) {
+  if (!had_caught_up()) sources_ = saved.sources;
+  dead_entries_ = saved.dead_entries;
+}
+
 void durability::note_lack() {
   if (!with_.recorder || with_.recorder->completeness() || !with_.versions.entries().empty()) return;
   with_.recorder->note(records::completeness());
   with_.recorder->write_notes();
 }
 
-void durability::save_caught_up() {
+void durability::save_notes() {
   gossip::recorder& disk = *with_.recorder;
   const bool is_saved = disk.completeness() && disk.completeness()->caught_up;
   const bool notes = caught_up_ && !is_saved;
-  if ((!notes && !forgets_sources_) || !disk.has_written(disk.copies())) return;
+  if ((!notes && outdated_.empty()) || !disk.has_written(disk.copies())) return;
   if (notes) disk.note({.caught_up = true});
-  if (std::exchange(forgets_sources_, false)) disk.forget(records::kind::sources);
+  for (const records::kind each : std::exchange(outdated_, {})) disk.forget(each);
   disk.write_notes();
+  last_forgetting_ = disk.writes();
 }
 
 std::uint64_t durability::saved(replica_id origin) {
@@ -136,6 +157,7 @@ void durability::save_again() {
   if (with_.identity.ban() == write_ban::deleted) with_.recorder->drop();
   if (!with_.written.origins.empty())
     with_.recorder->note(records::kind::own_origins, wire::encode(with_.written.origins));
+  if (std::exchange(dead_entries_, false)) note_dead_entries();
   if (!sources_.empty()) save_sources();
   if (contacts != saved_contacts()) with_.recorder->save(contacts);
   for (const auto& [key, entry] : with_.objects.all()) {

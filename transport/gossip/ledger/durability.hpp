@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 
@@ -71,10 +72,18 @@ class durability {
   void note_copied();
   /// True until then if the storage has lost records.
   bool has_lost_records() const;
-  /// Continues with those of an earlier process.
-  void restore_sources(const seed_addresses& saved) {
-    if (!had_caught_up()) sources_ = saved;
+  /// Notes that an object has taken receipts whose tombstones may be gone. The storage gets the note first.
+  void note_dead_entries();
+  /// True from then on, also in later processes; see `gossip::dead_entries`.
+  bool may_have_dead_entries() const { return dead_entries_; }
+  /// Ends that. The storage forgets the note after it has the data.
+  void forget_dead_entries();
+  /// After that call: true until the storage has done so.
+  bool may_load_dead_entries() const {
+    return outdated_.contains(records::kind::dead_entries) || confirmed() < last_forgetting_;
   }
+  /// Continues with the notes of an earlier process.
+  void restore(const records::content& saved);
   /// Notes that the empty storage of a server is about to get an incomplete copy.
   void note_lack();
   /// The sequence up to which this node will keep all batches of `origin`: on the disk, if it has one.
@@ -108,15 +117,17 @@ class durability {
 
  private:
   void save_again();
-  void save_caught_up();
+  void save_notes();
   void save_sources();
 
   const needs with_;
   std::string storage_failure_;
   bool caught_up_ = false;
   seed_addresses sources_;
-  bool copied_ = false;           // see `note_copied`
-  bool forgets_sources_ = false;  // the storage still has them
+  bool copied_ = false;  // see `note_copied`
+  bool dead_entries_ = false;
+  std::set<records::kind> outdated_;   // notes that the storage keeps until it has the data
+  std::uint64_t last_forgetting_ = 0;  // the write that has removed such notes
   instant next_delivered_{0};
 };
 

@@ -182,6 +182,9 @@ content read(const std::function<void(const storage::reader&)>& load) {
         case kind::sources:
           found.sources = decoded<seed_addresses>(*value);
           break;
+        case kind::dead_entries:
+          found.dead_entries = true;
+          break;
         case kind::dropped:
           found.dropped = decoded<bool>(*value);
           break;

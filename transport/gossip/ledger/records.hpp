@@ -72,6 +72,7 @@ enum class kind : char {
   completeness = 'j',
   leftovers = 'k',
   sources = 'l',
+  dead_entries = 'm',
   // A sync server keeps a record of its own under 's'.
   times = 't',
   dropped = 'z'
@@ -255,6 +256,7 @@ struct content {
   std::uint64_t delivered_at = 0;                          ///< none of these batches is later
   std::vector<version_vector::entry> leftovers;            ///< see `copy_intake::leftovers`
   seed_addresses sources;                                  ///< see `durability::sources`
+  bool dead_entries = false;                               ///< see `durability::may_have_dead_entries`
   std::vector<std::string> discards;                       ///< see `discards::restore`
   std::map<object_key, write_times> times;                 ///< see `late_erasures`
   saved_contacts contacts;                                 ///< see `recorder::save`

@@ -54,9 +54,11 @@ class role_rules {
   /// One client with a fast clock would stop the confirmations for all. An audit finds what it has ended
   /// early.
   bool inherits_doubts = !server_;
-  /// A server has no time of catching up, and its spaces can sleep before an audit. So it cannot
-  /// leave its dead entries to the turn of a partner.
+  /// A server has no time of catching up, so its clients would see its dead entries until the turn of a
+  /// partner.
   bool erases_own_dead_entries = server_;
+  /// A client may not have opened the map, and would find no dead entries in it.
+  bool is_judged_by_partners = server_;
   /// The timers of a hidden tab are too slow to renew its presence in time.
   bool reminds_of_presence = server_;
 

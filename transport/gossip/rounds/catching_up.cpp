@@ -102,7 +102,6 @@ void catching_up::choose(const source_facts& is, instant now) {
   std::size_t reached = 0;
   const peer* judge = nullptr;
   waits_for_time_ = false;
-  next_turn_.reset();
   for (auto& [who, each] : sources_) {
     const bool is_reached = each.wanted && with_.goals.reach(*each.wanted);
     // With a slow clock, this node hides updates that the source shows.
@@ -119,9 +118,7 @@ void catching_up::choose(const source_facts& is, instant now) {
   if (!verdict_.suffices || (verdict_.founds && role_rules(with_.options).catches_up_after_keeper)) return;
   if (reached == 0 || (verdict_.founds && reached < sources_.size())) return;
   with_.joining.on_other_goal();
-  if (!with_.joining.done()) return;
-  next_turn_ = with_.dead.wait(*judge, now);
-  if (next_turn_) return;
+  if (!with_.joining.done() || with_.dead.wait_for(*judge, now)) return;
   done_ = true;
   vouches_ = verdict_.vouches;
   if (!vouches_) return;
@@ -161,9 +158,10 @@ void catching_up::tick(instant now) {
   with_.joining.check();
   if (with_.joining.done()) joined_at_ = std::min(joined_at_, now);
   with_.rejoining.tick(now);
+  with_.dead.tick(now);
   const bool serves = role_rules(with_.options).starts_caught_up;
   if (serves) {
-    with_.partners.check();
+    with_.partners.check(now);
     done_ = vouches_ = !with_.partners.is_damaged();
   } else if (!vouches_ && now < next_look_) {
     outdated_ = true;

@@ -54,7 +54,7 @@ class catching_up {
   void on_vector(const peer& from, std::span<const version_vector::entry> theirs, const full_vector* whole);
   /// Looks whether the node has caught up, and asks its peers if that is due. Call it after each frame, too.
   void tick(instant now);
-  instant next() const { return outdated_ ? next_look_ : std::min(next_, next_turn_.value_or(next_)); }
+  instant next() const { return outdated_ ? next_look_ : std::min(next_, with_.dead.next()); }
   /// Makes a `tick` due, because the transport has learned something about a seed.
   void reconsider() { outdated_ = !vouches_; }
 
@@ -97,7 +97,6 @@ class catching_up {
   duration pause_;               // between two questions
   instant next_ = instant::max();
   instant next_look_{0};
-  std::optional<instant> next_turn_;  // see `dead_entries::wait`
 };
 
 }  // namespace hearsay::gossip

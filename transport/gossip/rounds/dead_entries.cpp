@@ -1,30 +1,67 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/rounds/dead_entries.hpp"
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 
-std::optional<instant> dead_entries::wait(const peer& source, instant now) {
-  // A disk can have entries without receipts. A new node has old entries only from the log of a peer, which
-  // may have a put and lack its erase.
-  const missed_receipts& missed = with_.copies.worst_missed();
-  const bool may_have_any = with_.durability.had_caught_up() ? missed.old : missed.beside_old_writes;
-  if (!may_have_any || with_.identity.reads_only()) return std::nullopt;
-  if (tombstones_ && with_.goals.reach(*tombstones_)) return std::nullopt;
-  if (now < next_) return next_;
-  if (requests_ == most_requests) return std::nullopt;
-  ++requests_;
-  asked_ = source.id;
-  with_.out.send(source.endpoint, offer{.vector = {}, .turn = true, .number = number()});
-  return next_ = now + pause;
+const peer* dead_entries::judge(instant now) const {
+  if (!with_.durability.may_have_dead_entries()) return nullptr;
+  if (!wait_.chosen && role_rules(with_.options).is_judged_by_partners) return nullptr;
+  const replica_id who = wait_.chosen.value_or(with_.copies.source_of_old_receipts());
+  const peer* const found = who == replica_id{} ? nullptr : with_.peers.find(who);
+  return found == nullptr || with_.standings.is_silent(*found, now) ? nullptr : found;
+}
+
+bool dead_entries::wait_for(const peer& source, instant now) {
+  if (with_.durability.may_have_dead_entries()) wait_.chosen = source.id;
+  tick(now);
+  return with_.durability.may_have_dead_entries();
+}
+
+bool dead_entries::withholds_from(replica_id asker, instant now) {
+  if (!with_.durability.may_have_dead_entries())
+    return asker == asked_ && with_.durability.may_load_dead_entries();
+  if (const peer* const present = judge(now)) return present->id == asker;
+  if (role_rules(with_.options).is_judged_by_partners) return false;
+  // This node has restarted, or its judge is gone. A job may not have opened the objects, and would find
+  // nothing.
+  const peer* const remote = with_.peers.find(asker);
+  const std::optional<standing> said = remote != nullptr ? with_.standings.of(*remote) : std::nullopt;
+  return said && said->has_disk && said->has_data() && wait_for(*remote, now);
+}
+
+void dead_entries::tick(instant now) {
+  next_ = instant::max();
+  if (!with_.durability.may_have_dead_entries()) return;
+  const bool is_answered = wait_.tombstones && with_.goals.reach(*wait_.tombstones);
+  const bool gives_up = wait_.requests == most_requests && now >= wait_.due;
+  // A reader has found these entries itself.
+  if (is_answered || gives_up || with_.identity.reads_only()) {
+    wait_ = {};
+    ++ended_;
+    return with_.durability.forget_dead_entries();
+  }
+  const peer* const to = judge(now);
+  // Each further object of the copy would begin another wait.
+  if (to == nullptr || (!wait_.chosen && with_.copied.is_half_done())) return;
+  if (now >= wait_.due) {
+    if (wait_.requests != 0) with_.standings.ask(*to, now);  // its answer tells a refusal from an outage
+    if (wait_.requests == 0 || to->last_heard >= wait_.due - pause) ++wait_.requests;
+    wait_.due = now + pause;
+    asked_ = to->id;
+    with_.out.send(to->endpoint, offer{.vector = {}, .turn = true, .number = number()});
+  }
+  next_ = wait_.due;
 }
 
 void dead_entries::on_fetch(const peer& from, instant now) {
-  if (from.id == asked_) next_ = now + pause;
+  if (from.id == asked_ && wait_.requests != 0) wait_.due = now + pause;
 }
 
 // Version 0.4 takes the request for a compaction of no objects, so its answer has no batches.
 void dead_entries::on_offer(const offer& body) {
-  if (body.answer && body.number == number()) tombstones_.emplace(body.vector);
+  if (body.answer && body.number == number() && wait_.requests != 0) wait_.tombstones.emplace(body.vector);
 }
 
 }  // namespace hearsay::gossip

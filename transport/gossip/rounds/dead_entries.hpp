@@ -5,47 +5,75 @@
 #include <cstdint>
 #include <optional>
 
-#include "transport/gossip/comparison/comparison.hpp"
+#include "transport/gossip/comparison/copies.hpp"
 #include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/peers/outbox.hpp"
+#include "transport/gossip/peers/standings.hpp"
 #include "transport/gossip/rounds/goals.hpp"
 
 namespace hearsay::gossip {
 
 /// A node that was away for hours can hold entries whose tombstones are gone everywhere. Only a peer that
-/// sees such an entry can tell, and erases it again. This class asks a peer for that, and waits for the
-/// result.
+/// sees such an entry can tell, and erases it again. This class asks one peer for that, the *judge*, and
+/// waits for the result. Unless another one is chosen, that is the peer whose receipts this node has lacked.
+///
+/// > Until the result is on the disk, this node is no copy for the judge, which would otherwise feel free to
+/// > end.
 class dead_entries {
  public:
   struct needs {
+    const gossip::options& options;
     const gossip::identity& identity;
+    const copy_intake& copied;
+    gossip::durability& durability;
+    peer_table& peers;
     outbox& out;
-    const gossip::durability& durability;
+    gossip::standings& standings;
     const gossip::copies& copies;
     const gossip::goals& goals;
   };
 
   /// A peer may refuse all data of this node. So the node gives up after so many requests, a second apart.
+  /// Those during an outage do not count.
   static constexpr unsigned most_requests = 15;
 
   explicit dead_entries(const needs& with) : with_(with) {}
 
-  /// Asks the peer if that is due. Returns when to call again, or nothing if the wait is over.
-  std::optional<instant> wait(const peer& source, instant now);
+  /// True while this node waits for a peer that is not silent.
+  bool has_judge(instant now) const { return judge(now) != nullptr; }
+  /// Makes a peer the judge, if this node needs one. Returns true until the wait is over.
+  bool wait_for(const peer& source, instant now);
+  /// Call it when a node asks whether this one keeps its data. Returns true if the answer has to be no.
+  bool withholds_from(replica_id asker, instant now);
   /// Notes that a peer is comparing its objects with those of this node.
   void on_fetch(const peer& from, instant now);
   void on_offer(const offer& body);
 
+  /// Asks the judge if that is due, or ends the wait. Call it after each frame, too.
+  void tick(instant now);
+  instant next() const { return next_; }
+
  private:
   static constexpr duration pause = std::chrono::seconds(1);
 
-  // It differs from that of an earlier process, whose answer may still arrive.
-  std::uint32_t number() const { return static_cast<std::uint32_t>(~with_.identity.id().value) | 1; }
+  struct wait {
+    std::optional<replica_id> chosen{};
+    unsigned requests = 0;
+    instant due{0};
+    std::optional<goal> tombstones{};  // the batches that the judge had afterwards
+  };
+
+  const peer* judge(instant now) const;
+  // It differs from that of an earlier wait or process, whose answer may still arrive.
+  std::uint32_t number() const {
+    return (static_cast<std::uint32_t>(~with_.identity.id().value) + 2 * ended_) | 1;
+  }
 
   const needs with_;
-  replica_id asked_{};
-  unsigned requests_ = 0;
-  instant next_{0};
-  std::optional<goal> tombstones_;  // the batches that the peer had afterwards
+  wait wait_;
+  std::uint32_t ended_ = 0;  // waits
+  replica_id asked_{};       // the last judge
+  instant next_ = instant::max();
 };
 
 }  // namespace hearsay::gossip

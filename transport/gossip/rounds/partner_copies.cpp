@@ -36,7 +36,7 @@ void partner_copies::on_vector(const peer& from, std::span<const version_vector:
     known = {goal(theirs), false, known.reached_once};
 }
 
-void partner_copies::check() {
+void partner_copies::check(instant now) {
   if (const records::completeness* const lack = with_.durability.lack();
       lack != nullptr && !lack->had.empty()) {
     if (goal whole(lack->had); with_.goals.reach(whole)) with_.durability.note_caught_up();
@@ -50,16 +50,21 @@ void partner_copies::check() {
     each.reached_once |= each.reached;
     if (each.reached_once && can_repair(*with_.peers.find(who))) with_.durability.note_caught_up();
   }
+  for (const auto& [endpoint, who] : servers_) {
+    if (!awaits_judge() || with_.dead.has_judge(now)) break;
+    if (const peer* const remote = with_.peers.find(who)) with_.dead.wait_for(*remote, now);
+  }
 }
 
 bool partner_copies::has_caught_up_with(const std::string& endpoint) const {
   const auto server = servers_.find(endpoint);
   const auto found = server != servers_.end() ? copies_.find(server->second) : copies_.end();
-  return found != copies_.end() && found->second.reached_once;
+  return found != copies_.end() && found->second.reached_once && !awaits_judge();
 }
 
 bool partner_copies::lags() const {
-  return std::ranges::any_of(copies_, [](const auto& each) { return !each.second.reached; });
+  return awaits_judge() ||
+         std::ranges::any_of(copies_, [](const auto& each) { return !each.second.reached; });
 }
 
 }  // namespace hearsay::gossip

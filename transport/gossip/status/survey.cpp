@@ -156,6 +156,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
                        (with_.gaps.all().empty() ? 0 : hello::is_incomplete);
     if (with_.holders.has_expired_early(now))
       answer.abilities |= hello::is_incomplete | hello::has_expired_early;
+    if (with_.dead.withholds_from(from.id, now)) answer.abilities |= hello::is_incomplete;
     if (!unlisted_nodes(now).empty()) answer.abilities |= misses_nodes;
     answer.asked_at = body.asked_at;
     answer.time = wall;

@@ -43,6 +43,7 @@ class survey {
     outbox& out;
     const seed_list& seeds;
     gossip::catching_up& catching_up;
+    dead_entries& dead;
     gossip::rounds& rounds;
     const gossip::holders& holders;
     const std::unique_ptr<gossip::group>& group;

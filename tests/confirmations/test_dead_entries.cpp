@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// What the waits promise while a node that was away still has a key whose tombstone is gone everywhere.
+#include "tests/confirmations/members.hpp"
+#include "transport/gossip/ledger/records.hpp"
+
+namespace confirmation_scenes::dead_keys {
+
+const token_set live{1, 2};
+
+/// The second of two members is cut off, and has missed the erasure of the key 0 ten hours ago.
+struct absence : members {
+  static constexpr std::size_t away = 1;
+
+  /// With `is_off`, its process has ended, too.
+  explicit absence(bool is_off) : members(0) {
+    options.log_bytes = 0;
+    options.members->forget_after = 24h;
+    add(options), add(options);
+    run_for(5s);
+    tokens::overwrite((*this)[0], 2'000, 10, now());  // so that a comparison takes several round trips
+    write(0, map, 0);
+    REQUIRE(sync(0, 2));
+    REQUIRE(read(away, map) == token_set{0});
+    cut({away});
+    if (is_off) crash(away);
+    (*this)[0].update((*this)[0].open<tokens::map>("map", now()),
+                      [](auto& keys, auto& me) { keys.erase(me, 0); }, now());
+    for (const tokens::token each : live) run_for(1s), write(0, map, each);
+    run_for(1min);
+    sleep_for(10h);
+    run_for(2min);
+    set({.latency_min = 20ms, .latency_max = 20ms});
+  }
+  void restart_away(bool opens) {
+    restart_with_data(away, options);
+    if (opens) read(away, map);
+  }
+  /// Lets the node return, until it has copied the new keys.
+  void copy() {
+    heal();
+    REQUIRE(run_until(now() + 1min, [&] { return read(away, map).contains(2); }));
+    REQUIRE(read(away, map).contains(0));
+  }
+  /// Cuts the node off, kills it, and reads its disk.
+  token_set on_disk() {
+    cut({away});
+    restart_away(true);
+    return read(away, map);
+  }
+  bool has_note() {
+    return disk_of(away).records().contains(gossip::records::key(gossip::records::kind::dead_entries));
+  }
+};
+
+TEST_CASE("a node catches up without a dead key, whenever its first process has ended") {
+  const bool opens = GENERATE(true, false);
+  bool has_caught_up = false;
+  for (gossip::duration lifetime = 0ms; !has_caught_up; lifetime += 20ms) {
+    CAPTURE(opens, lifetime / 1ms);
+    REQUIRE(lifetime < 5s);
+    absence all(true);
+    all.heal();
+    all.restart_away(opens);
+    all.run_for(lifetime);
+    has_caught_up = all[1].caught_up();
+    all.restart_away(opens);
+    REQUIRE(all.run_until(all.now() + 10s, [&] { return all[1].caught_up(); }));
+    CHECK(all.read(1, map) == live);
+    all.run_for(1s);
+    CHECK_FALSE(all.has_note());  // or each later process would ask, too
+  }
+}
+
+TEST_CASE("the only node that knows of a dead key may end once a wait says so") {
+  const std::string wait = GENERATE("leave", "sync", "status");
+  const std::string restarts = GENERATE("never", "before the copy", "after the copy");
+  CAPTURE(wait, restarts);
+  absence all(restarts != "never");
+  if (restarts != "never") all.restart_away(true);
+  all.copy();
+  if (restarts == "after the copy") {
+    all.run_for(20ms);
+    REQUIRE(all.has_note());
+    all.restart_away(true);
+  }
+  if (wait == "leave") REQUIRE(all.leave(0));
+  if (wait == "sync") REQUIRE(all.sync(0, 2));
+  if (wait == "status") {
+    REQUIRE(all.run_until(all.now() + 10s, [&] {
+      if (!all[0].awaits_survey()) {
+        if (all[0].status(all.now()).objects_only_here == 0) return true;
+        all[0].begin_survey(all.now());
+      }
+      return false;
+    }));
+  }
+  CHECK(all.on_disk() == live);
+}
+
+TEST_CASE("an outage does not use up the requests to a judge") {
+  const bool restarts = GENERATE(false, true);
+  absence all(true);
+  all.restart_away(true);
+  all.copy();
+  all.cut({1});
+  all.run_for(GENERATE(20s, 120s));
+  CHECK(all.has_note());
+  if (restarts) all.restart_away(true);
+  all.heal();
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[1].caught_up(); }));
+  CHECK(all.read(1, map) == live);
+}
+
+TEST_CASE("an export at a node that has just returned has no dead key") {
+  absence all(false);
+  all.copy();
+  gossip::export_wait wait = all[1].prepare_export(all.now());
+  REQUIRE(all.run_until(all.now() + 10s, [&] { return wait.ready(all.now()); }));
+  CHECK((wait.flaw().empty() && wait.warning().empty()));
+  members fresh(1);
+  tokens::import(fresh[0], all.disk_of(1).records(), fresh.now());
+  CHECK(fresh.read(0, map) == live);
+}
+
+TEST_CASE("a node that waits in vain for its judge is a copy for all others") {
+  absence all(false);
+  all.copy();
+  all.crash(0);
+  all.add(all.options);
+  all.write(2, confirmation_scenes::set, 0);
+  const gossip::instant begun = all.now();
+  REQUIRE(all.sync(2, 2));
+  CHECK(all.now() - begun < 3s);
+  CHECK(all.has_note());
+}
+
+}  // namespace confirmation_scenes::dead_keys
