@@ -94,8 +94,15 @@ void cluster::check_majority(const process& at, const copies& holders) {
   const auto has_left_since = [&](const auto& each) { return each.second > at.memory; };
   const bool has_shrunk =
       at.lasting && at.disk != 0 ? std::ranges::any_of(departures_, has_left_since) : !departures_.empty();
-  const auto is_seed_with_disk = [this](const process& each) {
-    return each.number < options_.seeds.size() && each.disk != 0;
+  // Beside a seed without a disk, a seed with one can found the cluster alone, if it has never met the third.
+  const auto is_met_by_holder = [&](const process& seed) {
+    return has_settled || has_only_disks() || std::ranges::any_of(processes, [&](const process& each) {
+             return holders.contains(each.keeper()) &&
+                    (each.node == nullptr || each.node->known_members().by_name().contains(seed.name));
+           });
+  };
+  const auto is_seed_with_disk = [&](const process& each) {
+    return each.number < options_.seeds.size() && each.disk != 0 && is_met_by_holder(each);
   };
   const bool has_one_voter = lasting_ == 1 || std::ranges::count_if(processes, is_seed_with_disk) == 1;
   const std::size_t needed = has_shrunk || has_one_voter ? 1 : 2;
