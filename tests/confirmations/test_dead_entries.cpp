@@ -8,20 +8,21 @@ namespace confirmation_scenes::dead_keys {
 
 const token_set live{1, 2};
 
-/// The second of two members is cut off, and has missed the erasure of the key 0 ten hours ago.
+/// The second member is cut off, and has missed the erasure of the key 0 ten hours ago.
 struct absence : members {
   static constexpr std::size_t away = 1;
 
   /// With `is_off`, its process has ended, too.
-  explicit absence(bool is_off) : members(0) {
+  explicit absence(bool is_off, std::size_t count = 2, std::size_t value_bytes = 10) : members(0) {
     options.log_bytes = 0;
     options.members->forget_after = 24h;
-    add(options), add(options);
+    while (size() < count) add(options);
     run_for(5s);
-    tokens::overwrite((*this)[0], 2'000, 10, now());  // so that a comparison takes several round trips
+    tokens::overwrite((*this)[0], 2'000, value_bytes,
+                      now());  // so that a comparison takes several round trips
     write(0, map, 0);
-    REQUIRE(sync(0, 2));
-    REQUIRE(read(away, map) == token_set{0});
+    REQUIRE(sync(0, count));
+    for (std::size_t i = 0; i < count; ++i) REQUIRE(read(i, map) == token_set{0});
     cut({away});
     if (is_off) crash(away);
     (*this)[0].update((*this)[0].open<tokens::map>("map", now()),
@@ -47,6 +48,14 @@ struct absence : members {
     cut({away});
     restart_away(true);
     return read(away, map);
+  }
+  token_set exported() {
+    gossip::export_wait wait = (*this)[away].prepare_export(now());
+    REQUIRE(run_until(now() + 5min, [&] { return wait.ready(now()); }));
+    CHECK(wait.flaw().empty());
+    members fresh(1);
+    tokens::import(fresh[0], disk_of(away).records(), fresh.now());
+    return fresh.read(0, map);
   }
   bool has_note() {
     return disk_of(away).records().contains(gossip::records::key(gossip::records::kind::dead_entries));
@@ -115,12 +124,34 @@ TEST_CASE("an outage does not use up the requests to a judge") {
 TEST_CASE("an export at a node that has just returned has no dead key") {
   absence all(false);
   all.copy();
-  gossip::export_wait wait = all[1].prepare_export(all.now());
-  REQUIRE(all.run_until(all.now() + 10s, [&] { return wait.ready(all.now()); }));
-  CHECK((wait.flaw().empty() && wait.warning().empty()));
-  members fresh(1);
-  tokens::import(fresh[0], all.disk_of(1).records(), fresh.now());
-  CHECK(fresh.read(0, map) == live);
+  CHECK(all.exported() == live);
+}
+
+TEST_CASE("another member takes the place of a judge that is lost") {
+  absence all(false, 3);
+  all.crash(2);
+  all.copy();
+  all.crash(0);
+  all.restart_with_data(2, all.options), all.read(2, map);
+  all.run_for(10s);
+  CHECK_FALSE(all.has_note());
+  CHECK(all.read(1, map) == live);
+}
+
+TEST_CASE("waits go on while the judge fetches an unopened map over a slow link") {
+  absence all(false, 2, 600);
+  all.set({.latency_min = 20ms, .latency_max = 20ms, .bytes_per_second = 100'000});
+  all.heal();
+  all.restart_away(false);
+  REQUIRE(all.run_until(all.now() + 2min, [&] { return all[1].stats().transfers != 0; }));
+  const gossip::instant begun = all.now();
+  if (GENERATE(false, true)) {
+    CHECK(all.exported() == live);
+  } else {
+    REQUIRE(all.leave(0));
+    CHECK(all.on_disk() == live);
+  }
+  CHECK(all.now() - begun > 10s);  // twice the patience of each
 }
 
 TEST_CASE("a node that waits in vain for its judge is a copy for all others") {

@@ -138,7 +138,8 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     case kind::fetch:
       return on_fetch(*from, body(fetch()), now);
     case kind::chunk:
-      return on_chunk(*from, body(chunk()), now);
+      note_answer(*from, now);
+      return with_.comparison.on_chunk(*from, body(chunk()), now);
     case kind::presence:
       return on_presence(*from, body(presence()), /*frees_places=*/true, now);
     case kind::fragment:
@@ -299,10 +300,9 @@ void dispatcher::on_fetch(peer& from, fetch body, instant now) {
   with_.answers.on_fetch(from, std::move(body), now);
 }
 
-void dispatcher::on_chunk(peer& from, chunk body, instant now) {
-  // Such a peer confirms nothing until this comparison has ended.
-  if (with_.comparison.is_judging() && with_.comparison.awaits(from)) with_.delivery.progressed(now);
-  with_.comparison.on_chunk(from, std::move(body), now);
+// A peer that waits for its turn confirms nothing until then, so each answer is a step towards that.
+void dispatcher::note_answer(const peer& from, instant now) {
+  if (with_.comparison.owes_turn() && with_.comparison.awaits(from)) with_.delivery.progressed(now);
 }
 
 void dispatcher::on_offer(peer& from, const offer& body, instant now) {
@@ -354,6 +354,7 @@ void dispatcher::on_fragment(peer& from, fragment body, instant now) {
     if (take_file_) take_file_(from.id, std::move(body));
     return;
   }
+  note_answer(from, now);
   const large_item item = body.of;
   const bool batch = item.is == large_item::sort::batch;
   if (body.answers == 0) {
@@ -373,13 +374,14 @@ void dispatcher::on_fragment(peer& from, fragment body, instant now) {
   }
   auto answer = read<chunk>(*whole, with_.options.wire);
   answer.answers = 0;
-  on_chunk(from, std::move(answer), now);
+  with_.comparison.on_chunk(from, std::move(answer), now);
 }
 
 void dispatcher::on_next(peer& from, next_fragment body, instant now) {
   if (body.time == 0) throw decode_error("a request for a fragment has no time");
   if (body.of.is != large_item::sort::file) {
     with_.delivery.progressed(now);
+    with_.dead.on_fetch(from, now);
     with_.fragments.on_request(from, body, now);
   } else if (take_file_) {
     take_file_(from.id, std::move(body));

@@ -99,7 +99,7 @@ class dispatcher {
   void on_presence(peer& from, presence body, bool frees_places, instant now);
   void on_digest(peer& from, const digest& body, instant now);
   void on_fetch(peer& from, fetch body, instant now);
-  void on_chunk(peer& from, chunk body, instant now);
+  void note_answer(const peer& from, instant now);
   void on_offer(peer& from, const offer& body, instant now);
   void keep_early(replica_id sender, exchange body, instant now);
   void on_confirmation(replica_id sender, const confirmation& body, instant now);

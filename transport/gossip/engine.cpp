@@ -257,7 +257,8 @@ export_wait engine::prepare_export(instant now) {
             const auto missing = parts_->exports.missing_batches(time);
             if (!is_first && !missing && !parts_->dead.has_judge(time)) return std::nullopt;
             // The parts of a large update count, too. Whole batches count only if the export needs them.
-            std::uint64_t count = (is_first ? 0 : missing.value_or(0)) + parts_->fragments.arriving_bytes();
+            std::uint64_t count = (is_first ? 0 : missing.value_or(0)) + parts_->fragments.arriving_bytes() +
+                                  parts_->dead.fetches();
             for (const auto& [origin, sequence] : parts_->ledger.origins.received()) {
               if (origin != self().id())
                 count += sequence - (is_first ? 0 : parts_->ledger.origins.merged(origin));

@@ -71,6 +71,11 @@ void comparison::on_fetch(peer& from, const fetch& body, instant now) {
   if (!stays_behind_ && std::ranges::any_of(body.questions, is_erased_there)) compare(from, now);
 }
 
+bool comparison::owes_turn() const {
+  return (run_ && run_->kind == scope::reverse && run_->request != 0) ||
+         std::ranges::any_of(reverse_checks_, [](const auto& each) { return each.second != 0; });
+}
+
 void comparison::hold_back(instant now) {
   held_until_ = now + hold_time;
   compared_with_ = {};

@@ -72,8 +72,8 @@ class comparison {
   bool active() const { return run_.has_value(); }
   /// The peer of that comparison, or 0.
   replica_id partner() const { return run_ ? run_->peer : replica_id{}; }
-  /// True while it looks for dead entries at a peer that waits for the result; see `dead_entries`.
-  bool is_judging() const { return run_ && run_->kind == scope::reverse && run_->request != 0; }
+  /// True while a peer waits for this node to look for its dead entries; see `dead_entries`.
+  bool owes_turn() const;
   /// Takes nothing more from a peer that has gone, or has become a reader.
   void leave(replica_id peer);
   /// Repairs incomplete objects at once, because the program has opened one.

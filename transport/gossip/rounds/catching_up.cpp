@@ -160,8 +160,10 @@ void catching_up::tick(instant now) {
   with_.rejoining.tick(now);
   with_.dead.tick(now);
   const bool serves = role_rules(with_.options).starts_caught_up;
+  // Any other node takes the source with which it catches up.
+  if (vouches_ || serves) with_.dead.replace_judge(now);
   if (serves) {
-    with_.partners.check(now);
+    with_.partners.check();
     done_ = vouches_ = !with_.partners.is_damaged();
   } else if (!vouches_ && now < next_look_) {
     outdated_ = true;

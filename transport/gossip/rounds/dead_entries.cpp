@@ -19,16 +19,22 @@ bool dead_entries::wait_for(const peer& source, instant now) {
   return with_.durability.may_have_dead_entries();
 }
 
+void dead_entries::replace_judge(instant now) {
+  if (!with_.durability.may_have_dead_entries() || has_judge(now)) return;
+  const peer* const found = with_.peers.latest([&](const peer& each) {
+    if (with_.standings.is_silent(each, now)) return false;
+    if (each.attached) return each.attached == role::server;
+    // A job may not have opened the objects, and would find nothing.
+    const std::optional<standing> said = with_.standings.of(each);
+    return said && said->has_disk && said->has_data();
+  });
+  if (found != nullptr) wait_for(*found, now);
+}
+
 bool dead_entries::withholds_from(replica_id asker, instant now) {
-  if (!with_.durability.may_have_dead_entries())
-    return asker == asked_ && with_.durability.may_load_dead_entries();
+  replace_judge(now);
   if (const peer* const present = judge(now)) return present->id == asker;
-  if (role_rules(with_.options).is_judged_by_partners) return false;
-  // This node has restarted, or its judge is gone. A job may not have opened the objects, and would find
-  // nothing.
-  const peer* const remote = with_.peers.find(asker);
-  const std::optional<standing> said = remote != nullptr ? with_.standings.of(*remote) : std::nullopt;
-  return said && said->has_disk && said->has_data() && wait_for(*remote, now);
+  return asker == asked_ && with_.durability.may_load_dead_entries();
 }
 
 void dead_entries::tick(instant now) {
@@ -56,7 +62,9 @@ void dead_entries::tick(instant now) {
 }
 
 void dead_entries::on_fetch(const peer& from, instant now) {
-  if (from.id == asked_ && wait_.requests != 0) wait_.due = now + pause;
+  if (from.id != asked_ || wait_.requests == 0) return;
+  wait_.due = now + pause;
+  ++fetches_;
 }
 
 // Version 0.4 takes the request for a compaction of no objects, so its answer has no batches.

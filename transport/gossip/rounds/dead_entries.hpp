@@ -43,10 +43,14 @@ class dead_entries {
   bool has_judge(instant now) const { return judge(now) != nullptr; }
   /// Makes a peer the judge, if this node needs one. Returns true until the wait is over.
   bool wait_for(const peer& source, instant now);
+  /// Chooses a judge if this node has restarted, or its judge is gone or silent.
+  void replace_judge(instant now);
   /// Call it when a node asks whether this one keeps its data. Returns true if the answer has to be no.
   bool withholds_from(replica_id asker, instant now);
-  /// Notes that a peer is comparing its objects with those of this node.
+  /// Notes that a peer fetches a part of an object of this node.
   void on_fetch(const peer& from, instant now);
+  /// Counts those of judges, so it rises while a wait makes progress.
+  std::uint64_t fetches() const { return fetches_; }
   void on_offer(const offer& body);
 
   /// Asks the judge if that is due, or ends the wait. Call it after each frame, too.
@@ -73,6 +77,7 @@ class dead_entries {
   wait wait_;
   std::uint32_t ended_ = 0;  // waits
   replica_id asked_{};       // the last judge
+  std::uint64_t fetches_ = 0;
   instant next_ = instant::max();
 };
 

@@ -36,7 +36,7 @@ void partner_copies::on_vector(const peer& from, std::span<const version_vector:
     known = {goal(theirs), false, known.reached_once};
 }
 
-void partner_copies::check(instant now) {
+void partner_copies::check() {
   if (const records::completeness* const lack = with_.durability.lack();
       lack != nullptr && !lack->had.empty()) {
     if (goal whole(lack->had); with_.goals.reach(whole)) with_.durability.note_caught_up();
@@ -49,10 +49,6 @@ void partner_copies::check(instant now) {
     each.reached = each.reached || with_.goals.reach(each.wanted);
     each.reached_once |= each.reached;
     if (each.reached_once && can_repair(*with_.peers.find(who))) with_.durability.note_caught_up();
-  }
-  for (const auto& [endpoint, who] : servers_) {
-    if (!awaits_judge() || with_.dead.has_judge(now)) break;
-    if (const peer* const remote = with_.peers.find(who)) with_.dead.wait_for(*remote, now);
   }
 }
 

@@ -6,7 +6,6 @@
 
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/peers/standings.hpp"
-#include "transport/gossip/rounds/dead_entries.hpp"
 #include "transport/gossip/rounds/goals.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
 
@@ -25,7 +24,6 @@ class partner_copies {
     gossip::standings& standings;
     const gossip::goals& goals;
     gossip::rounds& rounds;
-    dead_entries& dead;
   };
 
   explicit partner_copies(const needs& with) : with_(with) {}
@@ -36,8 +34,8 @@ class partner_copies {
   /// `changed` is the result of `standings::on_hello`.
   void on_hello(const peer& from, bool changed, instant now);
   void on_vector(const peer& from, std::span<const version_vector::entry> theirs);
-  /// Looks which goals are reached, and finds a judge for `dead_entries`.
-  void check(instant now);
+  /// Looks which goals are reached.
+  void check();
 
   /// @name See `engine`
   /// @{
@@ -53,6 +51,7 @@ class partner_copies {
     bool reached_once = false;
   };
 
+  // See `dead_entries`.
   bool awaits_judge() const { return !servers_.empty() && with_.durability.may_have_dead_entries(); }
   bool can_repair(const peer& remote) const;
 
