@@ -197,6 +197,7 @@ void spaces::return_after_a_day(const std::function<void()>& meanwhile) {
   stop(second);
   meanwhile();
   process& user = processes.front();
+  if (user.demoted) return settle();
   start(user);
   run(30s, [&] { return user.node->caught_up(); });
   for (subject* each : subjects_of(user.space)) edit(user, *each), edit(user, *each);
