@@ -113,6 +113,17 @@ def test_a_stopped_keeper_is_named(tmp_path, start):
     assert ask(start()) == {keeper.pid: 1, 0: 1}
 
 
+@pytest.mark.parametrize("advertise", ["none", "tcp://127.0.0.1:1"])
+def test_the_keeper_is_no_other_machine_whatever_it_announces(tmp_path, advertise):
+    options = {"shared_dir": tmp_path / "data", "advertise": advertise}
+    with hearsay.Node(**options) as first:
+        first.counter("visits").add(1)
+        first.sync(timeout=PATIENCE)
+    with hearsay.Node(**options) as second:
+        for _ in range(3):
+            assert not second.status()["safe_to_stop"]
+
+
 def test_an_export_finds_a_keeper_that_names_itself_later(tmp_path, start):
     ask(keeper := start(), "add sync")
     with hearsay.Node(shared_dir=tmp_path / "data") as node:

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "transport/gossip/roles/rules.hpp"
 #include "transport/membership/draw.hpp"
 
 namespace hearsay::gossip {
@@ -39,6 +40,20 @@ void seed_list::set(const std::string& seed, std::vector<std::string> endpoints,
   }
   known.endpoints = std::move(endpoints);
   for (const std::string& each : known.endpoints) note_answer(each);  // it may have been a peer before
+  mark_keeper();
+}
+
+// A keeper can announce another endpoint than the one that its processes dial. Without the mark, they would
+// take it for another machine; see `is_own_keeper`.
+void seed_list::mark_keeper() {
+  if (!role_rules(with_.options).has_keeper) return;
+  const std::set<replica_id> keepers = nodes();
+  std::vector<std::string> former;
+  for (const auto& [endpoint, each] : with_.peers.all()) {
+    if (each.seed && !seeds_at_.contains(endpoint) && !keepers.contains(each.id)) former.push_back(endpoint);
+  }
+  for (const std::string& each : former) with_.peers.remove_seed(each);
+  for (const replica_id each : keepers) with_.peers.find(each)->seed = true;
 }
 
 // Leaves the endpoints to contact, in ascending order. If each of a thousand nodes contacted all addresses
@@ -73,6 +88,7 @@ void seed_list::reached(const std::string& endpoint, replica_id who, instant now
   aliases_[endpoint] = who;
   with_.peers.on_reached(*remote, now);
   note_answer(endpoint);
+  mark_keeper();
 }
 
 void seed_list::note_answer(const std::string& endpoint) {
@@ -107,6 +123,7 @@ void seed_list::on_hello(replica_id who, const std::string& announced, instant n
     with_.peers.on_reached(*remote, now);
     note_answer(endpoint);
   }
+  mark_keeper();
 }
 
 void seed_list::lost(const std::string& endpoint, instant now) {

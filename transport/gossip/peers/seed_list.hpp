@@ -109,6 +109,7 @@ class seed_list {
 
   const peer* other_at(const std::string& endpoint) const;
   const peer* node_at(const std::string& endpoint) const;
+  void mark_keeper();
   void note_answer(const std::string& endpoint);
   void count(const entry& seed, seed_census& into, instant now) const;
   void choose(const entry& seed, std::vector<std::string>& endpoints) const;
