@@ -174,10 +174,12 @@ bool judge::must_outlive(std::size_t i, std::size_t o, std::uint64_t era) const 
     const past_update& each = past.updates[index];
     return each.at > erasure->second.at && all_[i].written().delivered.at(each.writer) <= each.sealed;
   };
+  const state_ptr written = past.object.bottom->copy();
+  for (const std::size_t index : it.own) written->merge(*past.updates[index].delta);
   return erasure != past.eras.end() && it.opened_at > gossip::era_start(era) &&
-         std::ranges::all_of(it.own, is_unseen) && plan_.options.log_bytes >= ample_log &&
-         all_[i].sealed() <= most_restored && all_[i].self().id() == it.opened_by &&
-         all_[i].stats().tickets_used == 0;
+         !written->has_partial_records() && std::ranges::all_of(it.own, is_unseen) &&
+         plan_.options.log_bytes >= ample_log && all_[i].sealed() <= most_restored &&
+         all_[i].self().id() == it.opened_by && all_[i].stats().tickets_used == 0;
 }
 
 // The writes of earlier processes can outlive an erasure, too; see `surviving_writes`. They are writes of

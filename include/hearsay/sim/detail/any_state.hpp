@@ -39,6 +39,8 @@ class any_state {
   virtual state_ptr select(hearsay::detail::restamp_rule rule) const = 0;
   /// The delta that removes all sums that are erased.
   virtual state_ptr removal_of_sums() const = 0;
+  /// See `document::has_partial_records`. False for other types.
+  virtual bool has_partial_records() const = 0;
   virtual hearsay::metrics size() const = 0;
   /// What a reader sees. Empty if the type cannot be printed.
   virtual std::string print() const = 0;
@@ -70,6 +72,13 @@ class state_of final : public any_state {
     T rest = value;
     hearsay::detail::collection all{.by_age = false, .finished = [](replica_id) { return true; }};
     return make(hearsay::detail::collect(rest, all));
+  }
+  bool has_partial_records() const override {
+    if constexpr (requires { value.has_partial_records(); }) {
+      return value.has_partial_records();
+    } else {
+      return false;
+    }
   }
   hearsay::metrics size() const override { return hearsay::metrics_of(value); }
   std::string print() const override {
