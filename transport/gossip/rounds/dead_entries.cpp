@@ -24,6 +24,7 @@ void dead_entries::replace_judge(instant now) {
   const peer* const found = with_.peers.latest([&](const peer& each) {
     if (with_.standings.is_silent(each, now)) return false;
     if (each.attached) return each.attached == role::server;
+    if (each.takes_pushes) return false;  // the copy for an export has a disk, but only this node's data
     // A job may not have opened the objects, and would find nothing.
     const std::optional<standing> said = with_.standings.of(each);
     return said && said->has_disk && said->has_data();
