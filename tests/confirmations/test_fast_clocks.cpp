@@ -192,6 +192,24 @@ TEST_CASE("the status of a new process of a folder looks at the other machines, 
   }
 }
 
+TEST_CASE("a keeper knows its process, although that dials it under another endpoint") {
+  site all(1);
+  gossip::options its = all.options;
+  its.seeds = {"dialled"};
+  its.mirror = true;
+  all.add(its);
+  all[1].reached("dialled", all[0].self().id(), all.now());
+  for (auto now = all.now(); now < all.now() + 10s; now += 10ms) {
+    all[1].begin_survey(now);  // its hellos go to the endpoint that the keeper announces
+    for (const std::size_t from : {0U, 1U}) {
+      all[from].tick(now);
+      while (const auto sent = all[from].poll()) all[1 - from].receive(sent->frame, now);
+    }
+  }
+  REQUIRE(all[1].has_joined());
+  CHECK(all[0].peers().all().at(all.name(1)).takes_pushes);  // or its clock would count as that of a machine
+}
+
 TEST_CASE("a process counts its keeper, although that has followed a jump of their clock first") {
   site all(1);
   const std::size_t process = all.add_process(0);

@@ -271,7 +271,6 @@ export_wait engine::prepare_export(instant now) {
 void engine::add_peer(const std::string& endpoint, instant now) { set_seed(endpoint, {endpoint}, now); }
 
 void engine::set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now) {
-  if (role_rules(options_).has_keeper && !endpoints.empty()) parts_->out.set_keeper(endpoints.front());
   parts_->seeds.set(seed, std::move(endpoints), now);
   parts_->catching_up.tick(now);
 }

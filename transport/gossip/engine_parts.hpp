@@ -41,7 +41,7 @@ struct engine_parts {
   outbox out{options, identity.id(), stats};
   gossip::fragments fragments{{options, stats, ledger.log, ledger.trains, ledger.origins, peers, out}};
   gossip::standings standings{{options, peers, out}};
-  seed_list seeds{{options, random, events, identity, peers, standings}};
+  seed_list seeds{{options, random, events, identity, peers, out, standings}};
   presence_table presences{{options, random, identity, peers, out}};
   gossip::contacts contacts;
 

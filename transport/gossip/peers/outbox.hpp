@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <deque>
 #include <optional>
+#include <set>
 #include <span>
 #include <string>
 #include <utility>
@@ -42,7 +43,7 @@ class outbox {
   /// Queues a hello, with the abilities and the standing of this engine.
   void send(const std::string& endpoint, hello body) {
     body.abilities |= hello::of_engine | standing_.bits();
-    if (keeper_ == endpoint) body.abilities |= hello::takes_pushes;
+    if (keeper_.contains(endpoint)) body.abilities |= hello::takes_pushes;
     send(endpoint, hello::id, wire::encode(body));
   }
   /// Queues a vector. One that names its reader gets the caveats of this engine.
@@ -63,9 +64,9 @@ class outbox {
 
   /// Changes the sender of all later frames.
   void set_sender(replica_id sender) { sender_ = sender; }
-  /// Lets the hellos to this endpoint ask for batches; see `pushes`. The other hubs of a mirror would repeat
-  /// them.
-  void set_keeper(std::string endpoint) { keeper_ = std::move(endpoint); }
+  /// Lets the hellos to these endpoints ask for batches; see `pushes`. The other hubs of a mirror would
+  /// repeat them.
+  void set_keeper(std::set<std::string> endpoints) { keeper_ = std::move(endpoints); }
   /// Changes the standing in all later frames.
   void set_standing(const standing& own) { standing_ = own; }
 
@@ -77,7 +78,7 @@ class outbox {
   std::uint32_t cluster_;
   replica_id sender_;
   standing standing_;
-  std::optional<std::string> keeper_;
+  std::set<std::string> keeper_;  // the one that is dialled, and the one that it announces
   counters& stats_;
   std::deque<outgoing> frames_;
 };

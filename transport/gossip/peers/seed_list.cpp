@@ -54,6 +54,11 @@ void seed_list::mark_keeper() {
   }
   for (const std::string& each : former) with_.peers.remove_seed(each);
   for (const replica_id each : keepers) with_.peers.find(each)->seed = true;
+  std::set<std::string> endpoints;
+  for (const auto& [endpoint, each] : with_.peers.all()) {
+    if (each.seed) endpoints.insert(endpoint);
+  }
+  with_.out.set_keeper(std::move(endpoints));
 }
 
 // Leaves the endpoints to contact, in ascending order. If each of a thousand nodes contacted all addresses

@@ -43,6 +43,7 @@ class seed_list {
     event_list& events;
     const gossip::identity& identity;
     peer_table& peers;
+    outbox& out;
     const gossip::standings& standings;
   };
 
