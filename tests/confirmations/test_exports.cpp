@@ -190,6 +190,10 @@ TEST_CASE("an export does not take a member for silent because frames are lost o
 
 TEST_CASE("an export does not name a seed that has left for good") {
   exporters all(3);
+  if (GENERATE(false, true)) {  // it announces another endpoint than the one that is dialled
+    all[1].add_peer("dialled", all.now());
+    all[1].reached("dialled", all[0].self().id(), all.now());
+  }
   REQUIRE(all.leave(0));
   all.run_for(1min);
   CHECK(all.warning_of_export(1).empty());

@@ -236,10 +236,14 @@ bool seed_list::is_down(const seed_addresses::value_type& where, instant now) co
   return found.answered < found.listed;
 }
 
-std::vector<std::string> seed_list::down(const std::set<std::string>& known, instant now) const {
+std::vector<std::string> seed_list::down(const std::set<std::string>& known,
+                                         const std::set<replica_id>& listed, instant now) const {
+  const auto is_known = [&](const std::string& endpoint) {
+    const auto alias = aliases_.find(endpoint);
+    return known.contains(endpoint) || (alias != aliases_.end() && listed.contains(alias->second));
+  };
   std::vector<std::string> names;
   for (const auto& [name, each] : seeds_) {
-    const auto is_known = [&](const std::string& endpoint) { return known.contains(endpoint); };
     if (name.starts_with(sibling_seed) || std::ranges::any_of(each.endpoints, is_known)) continue;
     seed_census found;
     count(each, found, now);

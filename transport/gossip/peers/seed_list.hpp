@@ -92,8 +92,10 @@ class seed_list {
   /// True if a seed stands for this address, and no process answers there. If none does, true if the program
   /// still names this seed, and it answers nowhere.
   bool is_down(const seed_addresses::value_type& where, instant now) const;
-  /// The seeds that answer nowhere at the moment, except those that stand for one of the `known` endpoints.
-  std::vector<std::string> down(const std::set<std::string>& known, instant now) const;
+  /// The seeds that answer nowhere at the moment, except those that stand for one of the `known` endpoints,
+  /// or at which one of the `listed` nodes has answered last.
+  std::vector<std::string> down(const std::set<std::string>& known, const std::set<replica_id>& listed,
+                                instant now) const;
   /// True if a seed that has not answered is likely to: within a second, or if `patient`, at all.
   bool may_answer(bool patient = false) const;
   /// The silent seeds, each with what was tried and what to check.

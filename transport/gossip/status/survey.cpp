@@ -116,12 +116,14 @@ bool survey::may_vote(replica_id who) const {
 // Machines with new disks form a cluster of their own while the seed with the old data is down.
 std::set<std::string> survey::unlisted_nodes(instant now) const {
   std::set<std::string> names, endpoints;
+  std::set<replica_id> ids;
   if (with_.group) {
-    for (const auto& [who, member] : with_.group->known().all()) endpoints.insert(member.profile.endpoint);
+    for (const auto& [who, member] : with_.group->known().all())
+      endpoints.insert(member.profile.endpoint), ids.insert(who);
     for (const auto& each : with_.group->forgotten())
       names.insert(each.name), endpoints.insert(each.endpoint);
   }
-  for (std::string& seed : with_.seeds.down(endpoints, now)) names.insert(std::move(seed));
+  for (std::string& seed : with_.seeds.down(endpoints, ids, now)) names.insert(std::move(seed));
   return names;
 }
 
