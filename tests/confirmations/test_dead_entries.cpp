@@ -13,7 +13,9 @@ struct absence : members {
   static constexpr std::size_t away = 1;
 
   /// With `is_off`, its process has ended, too.
-  explicit absence(bool is_off, std::size_t count = 2, std::size_t value_bytes = 10) : members(0) {
+  explicit absence(bool is_off, std::size_t count = 2, std::size_t value_bytes = 10,
+                   const std::set<std::size_t>& absent = {away})
+      : members(0) {
     options.log_bytes = 0;
     options.members->forget_after = 24h;
     while (size() < count) add(options);
@@ -23,8 +25,10 @@ struct absence : members {
     write(0, map, 0);
     REQUIRE(sync(0, count));
     for (std::size_t i = 0; i < count; ++i) REQUIRE(read(i, map) == token_set{0});
-    cut({away});
-    if (is_off) crash(away);
+    cut(absent);
+    for (const std::size_t each : absent) {
+      if (is_off) crash(each);
+    }
     (*this)[0].update((*this)[0].open<tokens::map>("map", now()),
                       [](auto& keys, auto& me) { keys.erase(me, 0); }, now());
     for (const tokens::token each : live) run_for(1s), write(0, map, each);
@@ -49,13 +53,34 @@ struct absence : members {
     restart_away(true);
     return read(away, map);
   }
-  token_set exported() {
-    gossip::export_wait wait = (*this)[away].prepare_export(now());
+  token_set exported(std::size_t from = away) {
+    gossip::export_wait wait = (*this)[from].prepare_export(now());
     REQUIRE(run_until(now() + 5min, [&] { return wait.ready(now()); }));
     CHECK(wait.flaw().empty());
+    CHECK(wait.warning().empty());
     members fresh(1);
-    tokens::import(fresh[0], disk_of(away).records(), fresh.now());
+    tokens::import(fresh[0], disk_of(from).records(), fresh.now());
     return fresh.read(0, map);
+  }
+  /// Starts a process of a shared folder. The one that makes an export has a disk.
+  std::size_t add_process(std::size_t keeper, bool with_disk) {
+    gossip::options own = options;
+    own.seeds = {name(keeper)};
+    own.mirror = true;
+    const std::size_t added = size();
+    add(gossip::options());
+    set_behind_nat(added);
+    with_disk ? restart(added, own) : restart_without_disk(added, own);
+    return added;
+  }
+  /// Waits until the status of a node says that its machine can be switched off.
+  bool is_safe_to_stop(std::size_t i) {
+    (*this)[i].begin_survey(now());
+    return run_until(now() + 1min, [&] {
+      if ((*this)[i].awaits_survey()) return false;
+      if ((*this)[i].status(now()).objects_only_here == 0) return true;
+      return (*this)[i].begin_survey(now()), false;
+    });
   }
   bool has_note() {
     return disk_of(away).records().contains(gossip::records::key(gossip::records::kind::dead_entries));
@@ -95,16 +120,65 @@ TEST_CASE("the only node that knows of a dead key may end once a wait says so") 
   }
   if (wait == "leave") REQUIRE(all.leave(0));
   if (wait == "sync") REQUIRE(all.sync(0, 2));
-  if (wait == "status") {
-    REQUIRE(all.run_until(all.now() + 10s, [&] {
-      if (!all[0].awaits_survey()) {
-        if (all[0].status(all.now()).objects_only_here == 0) return true;
-        all[0].begin_survey(all.now());
-      }
-      return false;
-    }));
-  }
+  if (wait == "status") REQUIRE(all.is_safe_to_stop(0));
   CHECK(all.on_disk() == live);
+}
+
+TEST_CASE("the machine of a judge may be switched off once a process of its shared folder says so") {
+  const std::string wait = GENERATE("sync", "status");
+  CAPTURE(wait);
+  absence all(false, 2, 600);
+  const std::size_t process = all.add_process(0, false);
+  all.cut({1});
+  all.run_for(10s);
+  all.set(1, 0, {.latency_min = 20ms, .latency_max = 20ms, .bytes_per_second = 500'000});
+  all.heal();
+  all.restart_away(false);
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all.has_note(); }));
+  if (wait == "sync") REQUIRE((all.write(process, set, 0), all.sync(process, 2)));
+  if (wait == "status") REQUIRE(all.is_safe_to_stop(process));
+  CHECK(all.on_disk() == live);
+}
+
+TEST_CASE("a keeper that waits for its judge goes on confirming the writes of its own processes") {
+  absence all(false);
+  all.set(1, 0, {.latency_min = 500ms, .latency_max = 500ms});
+  all.heal();
+  const std::size_t process = all.add_process(1, false);
+  all.cut(process, 0);
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all.has_note(); }));
+  all.write(process, set, 0);
+  REQUIRE(all.sync(process, 1));
+  CHECK(all.has_note());
+}
+
+TEST_CASE("an export of a shared folder that has just returned has no dead key") {
+  const bool restarts = GENERATE(false, true);
+  const std::uint64_t speed = GENERATE(50'000U, 400'000U);
+  const gossip::duration delay = GENERATE(0s, 2s);
+  CAPTURE(restarts, speed, delay / 1s);
+  absence all(restarts, 2, 600);
+  all.set(1, 0, {.latency_min = 20ms, .latency_max = 20ms, .bytes_per_second = speed});
+  all.heal();
+  restarts ? all.restart_away(false) : all[1].reconnect(all.now());
+  all.run_for(delay);
+  const std::size_t copy = all.add_process(1, true);
+  REQUIRE(all.run_until(all.now() + 5min, [&] { return all[copy].caught_up(); }));
+  CHECK(all.exported(copy) == live);
+}
+
+TEST_CASE("a node waits for a judge that compares with another one for a long time") {
+  absence all(true, 3, 600, {1, 2});
+  all.set(1, 0, {.latency_min = 20ms, .latency_max = 20ms, .bytes_per_second = 30'000});
+  all.heal();
+  all.restart_away(false);
+  REQUIRE(all.run_until(all.now() + 2min, [&] { return all.has_note(); }));
+  all.run_for(2s);
+  const gossip::instant begun = all.now();
+  all.restart_with_data(2, all.options), all.read(2, map);
+  REQUIRE(all.run_until(all.now() + 20min, [&] { return all[2].caught_up(); }));
+  CHECK(all.read(2, map) == live);
+  CHECK(all.now() - begun > 20s);  // more than its requests last
 }
 
 TEST_CASE("an outage does not use up the requests to a judge") {

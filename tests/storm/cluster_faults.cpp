@@ -248,11 +248,15 @@ void cluster::return_after_a_day() {
   for (process& each : processes) {
     if (confirms && &each != &writer) kill(each);
   }
+  // A job stands for any process on the machine of the writer.
+  process& asker = confirms && job(0).disk == 0 ? start_user(job(0)) : writer;
+  if (&asker != &writer) run(10s), write(asker, subjects.front());
   start(away);
   if (draw.one_in(2)) open(away, ballast_);
   run(10s, [&] { return away.node->stats().transfers != 0; });
   if (confirms) {
-    require(sync(writer, 2, 2min).has_value(), "a member that returns confirms nothing");
+    require(sync(asker, &asker == &writer ? 2 : majority, 2min).has_value(),
+            "a member that returns confirms nothing");
     isolate(away);
   } else {
     run(draw.up_to(3 * (disk_time_ + links_.latency_max)));

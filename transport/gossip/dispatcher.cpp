@@ -308,7 +308,7 @@ void dispatcher::note_answer(const peer& from, instant now) {
 void dispatcher::on_offer(peer& from, const offer& body, instant now) {
   with_.rounds.answered_by(from);
   with_.comparison.on_offer(from, body, now);
-  with_.dead.on_offer(body);
+  with_.dead.on_offer(from, body);
   with_.folds.on_vector(from, body.vector, now);
 }
 

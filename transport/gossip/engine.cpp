@@ -252,19 +252,7 @@ export_wait engine::prepare_export(instant now) {
   return {{parts_->ledger.origins, parts_->ledger.gaps, parts_->ledger.recorder,
            [this](instant time) { return parts_->survey.has_expired_early(time); },
            [this](instant time) { return parts_->exports.silent_nodes(time); }},
-          [this](instant time) -> std::optional<export_wait::fetch> {
-            const bool is_first = parts_->catching_up.expects_data(objects());
-            const auto missing = parts_->exports.missing_batches(time);
-            if (!is_first && !missing && !parts_->dead.has_judge(time)) return std::nullopt;
-            // The parts of a large update count, too. Whole batches count only if the export needs them.
-            std::uint64_t count = (is_first ? 0 : missing.value_or(0)) + parts_->fragments.arriving_bytes() +
-                                  parts_->dead.fetches();
-            for (const auto& [origin, sequence] : parts_->ledger.origins.received()) {
-              if (origin != self().id())
-                count += sequence - (is_first ? 0 : parts_->ledger.origins.merged(origin));
-            }
-            return export_wait::fetch{count, is_first};
-          },
+          [this](instant time) { return parts_->exports.progress(time); },
           now};
 }
 

@@ -125,7 +125,8 @@ struct engine_parts {
   gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own,
                          ledger.gaps, ledger.durability, peers, out, seeds, catching_up, dead, rounds,
                          holders, group, ledger.copied, comparison}};
-  export_survey exports{{options, ledger.origins, ledger.versions, peers, seeds, rounds, group, survey}};
+  export_survey exports{{options, identity, ledger.origins, ledger.versions, ledger.objects, peers, fragments,
+                         seeds, rounds, dead, catching_up, group, survey}};
   usage_meter usage{ledger.objects};
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
   limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};

@@ -5,6 +5,8 @@
 #include <chrono>
 #include <utility>
 
+#include "transport/gossip/peers/own_keeper.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -65,7 +67,7 @@ void housekeeping::sweep(instant now) {
 
 // Nobody else can ever confirm the time of such a keeper, or get the entries that it has ended.
 bool housekeeping::keeps_lone_folder() const {
-  const auto is_process = [](const auto& each) { return each.second.takes_pushes && !each.second.attached; };
+  const auto is_process = [](const auto& each) { return is_own_process(each.second); };
   return with_.peers.known() != 0 && std::ranges::all_of(with_.peers.all(), is_process) &&
          with_.contacts.all_lost().empty();
 }

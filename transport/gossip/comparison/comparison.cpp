@@ -88,6 +88,9 @@ void comparison::on_offer(const peer& from, const offer& body, instant now) {
     std::erase_if(reverse_checks_,
                   [this](const auto& each) { return with_.peers.find(each.first) == nullptr; });
     const bool has_begun = body.number != 0 && partner() == from.id && run_->kind == scope::reverse;
+    // Without this sign, the peer would take the wait for a refusal; see `dead_entries`.
+    if (body.number != 0 && run_ && partner() != from.id)
+      with_.out.send(from.endpoint, offer{.vector = {}, .answer = true});
     std::uint32_t& request = has_begun ? run_->request : reverse_checks_[from.id];
     if (body.number != 0) request = body.number;
     return;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/rounds/dead_entries.hpp"
 
+#include "transport/gossip/peers/own_keeper.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -32,10 +33,20 @@ void dead_entries::replace_judge(instant now) {
   if (found != nullptr) wait_for(*found, now);
 }
 
+// A process without a disk does not say on which machine it runs. One that is no peer asks through its hub.
+bool dead_entries::may_be_beside_judge(replica_id asker) const {
+  const peer* const remote = with_.peers.find(asker);
+  if (remote == nullptr) return true;
+  if (remote->attached || is_own_process(*remote)) return false;
+  return with_.standings.of(*remote).value_or(standing{.abstains = true}).abstains;
+}
+
 bool dead_entries::withholds_from(replica_id asker, instant now) {
   replace_judge(now);
-  if (const peer* const present = judge(now)) return present->id == asker;
-  return asker == asked_ && with_.durability.may_load_dead_entries();
+  if (const peer* const present = judge(now)) return present->id == asker || may_be_beside_judge(asker);
+  if (!with_.durability.may_load_dead_entries()) return false;
+  // Without a judge, this can last for ever. With the result, it lasts until the next write.
+  return asker == asked_ || (!with_.durability.may_have_dead_entries() && may_be_beside_judge(asker));
 }
 
 void dead_entries::tick(instant now) {
@@ -65,12 +76,14 @@ void dead_entries::tick(instant now) {
 void dead_entries::on_fetch(const peer& from, instant now) {
   if (from.id != asked_ || wait_.requests == 0) return;
   wait_.due = now + pause;
-  ++fetches_;
+  ++steps_;
 }
 
 // Version 0.4 takes the request for a compaction of no objects, so its answer has no batches.
-void dead_entries::on_offer(const offer& body) {
-  if (body.answer && body.number == number() && wait_.requests != 0) wait_.tombstones.emplace(body.vector);
+void dead_entries::on_offer(const peer& from, const offer& body) {
+  if (!body.answer || wait_.requests == 0) return;
+  if (body.number == number()) wait_.tombstones.emplace(body.vector);
+  if (body.number == 0 && from.id == asked_) wait_.requests = 1, ++steps_;  // it is busy with another node
 }
 
 }  // namespace hearsay::gossip

@@ -17,8 +17,8 @@ namespace hearsay::gossip {
 /// sees such an entry can tell, and erases it again. This class asks one peer for that, the *judge*, and
 /// waits for the result. Unless another one is chosen, that is the peer whose receipts this node has lacked.
 ///
-/// > Until the result is on the disk, this node is no copy for the judge, which would otherwise feel free to
-/// > end.
+/// > Until the result is on the disk, this node is no copy for the machine of the judge, which could
+/// otherwise > be switched off.
 class dead_entries {
  public:
   struct needs {
@@ -34,7 +34,7 @@ class dead_entries {
   };
 
   /// A peer may refuse all data of this node. So the node gives up after so many requests, a second apart.
-  /// Those during an outage do not count.
+  /// Those during an outage do not count, nor those while the judge compares with another node.
   static constexpr unsigned most_requests = 15;
 
   explicit dead_entries(const needs& with) : with_(with) {}
@@ -49,9 +49,9 @@ class dead_entries {
   bool withholds_from(replica_id asker, instant now);
   /// Notes that a peer fetches a part of an object of this node.
   void on_fetch(const peer& from, instant now);
-  /// Counts those of judges, so it rises while a wait makes progress.
-  std::uint64_t fetches() const { return fetches_; }
-  void on_offer(const offer& body);
+  /// Rises while a wait makes progress.
+  std::uint64_t steps() const { return steps_; }
+  void on_offer(const peer& from, const offer& body);
 
   /// Asks the judge if that is due, or ends the wait. Call it after each frame, too.
   void tick(instant now);
@@ -68,6 +68,7 @@ class dead_entries {
   };
 
   const peer* judge(instant now) const;
+  bool may_be_beside_judge(replica_id asker) const;
   // It differs from that of an earlier wait or process, whose answer may still arrive.
   std::uint32_t number() const {
     return (static_cast<std::uint32_t>(~with_.identity.id().value) + 2 * ended_) | 1;
@@ -77,7 +78,7 @@ class dead_entries {
   wait wait_;
   std::uint32_t ended_ = 0;  // waits
   replica_id asked_{};       // the last judge
-  std::uint64_t fetches_ = 0;
+  std::uint64_t steps_ = 0;
   instant next_ = instant::max();
 };
 

@@ -15,13 +15,17 @@ void export_survey::begin(instant now) {
     if (with_.peers.find(who) == nullptr) greeted_.insert(who);
   }
   asked_ = repeated_ = now;
+  keeper_ = {};
 }
 
 void export_survey::on_vector(replica_id who, std::span<const version_vector::entry> theirs) {
   const auto found = goals_.find(who);
   // A vector that comes before the answer to the hello may have waited while this process was stopped.
   if (found == goals_.end() || with_.survey.of(who).awaited) return;
-  if (found->second && !found->second->is_outdated_by(theirs)) return;
+  const bool is_last = keeper_.times != 0 && !keeper_.is_answered && !with_.survey.of(who).awaits_judge &&
+                       is_own_keeper(with_.options, with_.peers.find(who));
+  keeper_.is_answered |= is_last;
+  if (!is_last && found->second && !found->second->is_outdated_by(theirs)) return;
   std::vector<version_vector::entry>& lacking = found->second.emplace(theirs).lacking;
   // A peer that has yet to hear of a fold lists origins that this node may have forgotten.
   const auto is_unlisted = [&](const auto& fold) { return std::ranges::count(theirs, fold) == 0; };
@@ -85,6 +89,35 @@ std::optional<std::uint64_t> export_survey::missing_batches(instant now) {
     }
   }
   return missing;
+}
+
+// The copy for the export of a shared folder has the dead entries of its keeper, but only the keeper can know
+// that. It may have learned so since its first answer, and from the same batches.
+bool export_survey::awaits_keeper(instant now) {
+  const peer* const keeper =
+      with_.peers.latest([this](const peer& each) { return is_own_keeper(with_.options, &each); });
+  if (keeper == nullptr || keeper_.is_answered) return false;
+  const survey::record& said = with_.survey.of(keeper->id);
+  if (keeper_.times == 0 || said.awaits_judge) keeper_.until = now + patience;
+  if (keeper_.times == 0 || now >= repeated_ + repeat_pause) {
+    if (keeper_.times == 0 || !said.awaited) ++keeper_.times;
+    repeated_ = now;
+    with_.survey.ask(*keeper, now);
+  }
+  return now < keeper_.until;
+}
+
+std::optional<export_wait::fetch> export_survey::progress(instant now) {
+  const bool is_first = with_.catching_up.expects_data(with_.objects);
+  const auto missing = missing_batches(now);
+  if (!is_first && !missing && !with_.dead.has_judge(now) && !awaits_keeper(now)) return std::nullopt;
+  // The parts of a large update count, too. Whole batches count only if the export needs them.
+  std::uint64_t count = (is_first ? 0 : missing.value_or(0)) + with_.fragments.arriving_bytes() +
+                        with_.dead.steps() + keeper_.times;
+  for (const auto& [origin, sequence] : with_.origins.received()) {
+    if (origin != with_.identity.id()) count += sequence - (is_first ? 0 : with_.origins.merged(origin));
+  }
+  return export_wait::fetch{count, is_first};
 }
 
 // A majority of answers is not enough: one of them may come from a machine that has got a new disk since it

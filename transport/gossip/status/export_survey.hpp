@@ -10,6 +10,7 @@
 #include <span>
 #include <string>
 
+#include "transport/gossip/ledger/exports.hpp"
 #include "transport/gossip/status/survey.hpp"
 
 namespace hearsay::gossip {
@@ -21,11 +22,16 @@ class export_survey {
  public:
   struct needs {
     const gossip::options& options;
+    const gossip::identity& identity;
     const gossip::origins& origins;
     const version_vector& versions;
+    const object_table& objects;
     peer_table& peers;
+    const gossip::fragments& fragments;
     const seed_list& seeds;
     gossip::rounds& rounds;
+    const dead_entries& dead;
+    const gossip::catching_up& catching_up;
     const std::unique_ptr<gossip::group>& group;
     gossip::survey& survey;
   };
@@ -39,10 +45,10 @@ class export_survey {
   void begin(instant now);
   /// Takes the whole version vector of a peer, or no entries if it equals that of this node.
   void on_vector(replica_id who, std::span<const version_vector::entry> theirs);
-  /// Counts the batches in the answers that have yet to arrive. Returns nothing once all are here, and each
-  /// peer has answered or had its time. Repeats the questions, and asks the voters, seeds and servers that
-  /// have become peers meanwhile.
-  std::optional<std::uint64_t> missing_batches(instant now);
+  /// Returns nothing once the batches in the answers are here, each peer has answered or had its time, and no
+  /// judge is at work. Repeats the questions, and asks the voters, seeds and servers that have become peers
+  /// meanwhile.
+  std::optional<export_wait::fetch> progress(instant now);
   /// The nodes that may keep confirmed writes which no answer shows: voters that are dead, have left for now
   /// or are silent, seeds that are down, and the server of a client.
   std::set<std::string> silent_nodes(instant now) const;
@@ -51,6 +57,8 @@ class export_survey {
   const peer* server() const;
   bool ask_latecomers(instant now);
   void repeat_questions(instant now);
+  std::optional<std::uint64_t> missing_batches(instant now);
+  bool awaits_keeper(instant now);
   std::set<std::string> silent_voters() const;
 
   const needs with_;
@@ -58,6 +66,12 @@ class export_survey {
   std::set<replica_id> greeted_;                     // those of them that are no peers yet
   instant asked_{0};                                 // when a peer has last got its first question
   instant repeated_{0};
+
+  struct last_question {  // to the keeper, once all other batches are here
+    instant until = instant::max();
+    std::uint64_t times = 0;
+    bool is_answered = false;
+  } keeper_;
 };
 
 }  // namespace hearsay::gossip

@@ -159,6 +159,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
     if (with_.holders.has_expired_early(now))
       answer.abilities |= hello::is_incomplete | hello::has_expired_early;
     if (with_.dead.withholds_from(from.id, now)) answer.abilities |= hello::is_incomplete;
+    if (with_.dead.has_judge(now)) answer.abilities |= awaits_judge;
     if (!unlisted_nodes(now).empty()) answer.abilities |= misses_nodes;
     answer.asked_at = body.asked_at;
     answer.time = wall;
@@ -181,6 +182,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   known.incomplete = (body.abilities & hello::is_incomplete) != 0;
   known.has_expired_early = (body.abilities & hello::has_expired_early) != 0;
   known.misses_nodes = (body.abilities & misses_nodes) != 0;
+  known.awaits_judge = (body.abilities & awaits_judge) != 0;
   // The peer has read its clock between the question and now, so a delay never looks like a wrong clock.
   known.clock_offset = body.time > wall            ? limited_offset(body.time - wall)
                        : body.time < body.asked_at ? -limited_offset(body.asked_at - body.time)

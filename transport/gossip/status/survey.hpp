@@ -54,6 +54,8 @@ class survey {
   static constexpr std::size_t most_asked = 32;  ///< peers in one call of `ask`
   /// A bit in the answer to `hello::asks_status`: the sender has `unlisted_nodes`.
   static constexpr std::uint64_t misses_nodes = hello::awaits_copy << 1;
+  /// Likewise: the sender waits for a judge to erase its `dead_entries`.
+  static constexpr std::uint64_t awaits_judge = misses_nodes << 1;
 
   /// What this node knows of a peer.
   struct record {
@@ -70,6 +72,7 @@ class survey {
     bool incomplete = false;                  ///< likewise
     bool has_expired_early = false;           ///< likewise
     bool misses_nodes = false;                ///< see `survey::misses_nodes`
+    bool awaits_judge = false;                ///< see `survey::awaits_judge`
   };
 
   explicit survey(const needs& with) : with_(with) {}
