@@ -137,13 +137,15 @@ void cluster::leave(process& at) {
   const moment call = judge.now();
   const bool for_good = !at.lasting || (is_storm && draw.one_in(4));
   // No restart brings back the vote of a member that has left for good.
-  if (at.lasting)
-    departures_[at.number] =
-        for_good ? std::numeric_limits<moment>::max() : std::max(departures_[at.number], call);
+  const auto depart = [this, &at](moment when) {
+    if (at.lasting) departures_[at.number] = std::max(departures_[at.number], when);
+  };
+  depart(for_good ? std::numeric_limits<moment>::max() : call);
   at.ending = true;
   at.node->retire(now());
   for_good ? at.node->leave(now()) : at.node->leave_for_now(now());
-  await(at, "leave", [this, &at, call] {
+  await(at, "leave", [this, &at, call, depart] {
+    depart(judge.now());  // a process that has started since the call may see this one leave, too
     if (!at.node->left(now())) return false;
     note(at.name, at.node->handed_over() ? "has left" : "fails to leave");
     // The last member keeps the data on its own disk.
