@@ -92,6 +92,17 @@ TEST_CASE("the status counts no copy at a member that has just ended, even if an
   CHECK(all[0].status(all.now()).objects_only_here == 1);
 }
 
+TEST_CASE("the status counts a restored object once among those that are only here") {
+  members all(2);
+  all.write(0, set, 0), all.write(0, map, 0);
+  REQUIRE(all.sync(0, 2));
+  all.crash(1);
+  tokens::import(all[0], all.disk_of(0).records(), all.now(), /*restores=*/true);
+  all[0].erase("map", all.now());
+  all.run_for(1min);
+  CHECK_THAT(all[0].status(all.now()).names_only_here, Catch::UnorderedEquals<std::string>({"map", "set"}));
+}
+
 TEST_CASE("the status counts the copy at a distant member whose answer is on its way") {
   members all(2, gossip::options::wan());
   all.set({.latency_min = 140ms, .latency_max = 140ms});

@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <chrono>
 #include <exception>
+#include <set>
+#include <string_view>
 #include <utility>
 
 namespace hearsay::gossip {
@@ -161,17 +163,24 @@ std::uint64_t usage_meter::size(instant now) {
 
 void usage_meter::report(engine_status& to, instant shared_until, instant now) const {
   std::vector<std::pair<double, const object_table::row*>> sizes, rates;
+  const auto list_as_unshared = [&](const std::string& name) {
+    if (++to.objects_only_here <= engine_status::most_listed) to.names_only_here.push_back(name);
+  };
+  std::set<std::string_view> erased, written;  // a restore is both
   for (const object_table::row& each : objects_.all()) {
     const usage_record& usage = each.second.usage;
     const std::uint64_t size = is_of_program(each.first) ? size_of(usage, now) : 0;
     const bool matters = size != 0 || each.first.type == 0 || each.first.name == key_list_name;
     const bool unshared = matters && std::max(usage.changed, each.second.since) >= shared_until;
-    if (unshared && ++to.objects_only_here <= engine_status::most_listed)
-      to.names_only_here.push_back(each.first.name);
+    if (unshared) (each.first.type == 0 ? erased : written).insert(each.first.name);
+    if (unshared && each.first.type != 0) list_as_unshared(each.first.name);
     if (size == 0) continue;
     ++to.objects;
     sizes.emplace_back(static_cast<double>(size), &each);
     if (const double rate = usage.rate(now); rate > 0) rates.emplace_back(rate, &each);
+  }
+  for (const std::string_view name : erased) {
+    if (!written.contains(name)) list_as_unshared(std::string(name));
   }
   for (auto [ranked, list] : {std::pair(&sizes, &to.largest), std::pair(&rates, &to.busiest)}) {
     keep_highest(*ranked, engine_status::most_listed);
