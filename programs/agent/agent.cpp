@@ -123,6 +123,18 @@ class agent {
         fmt::format("the agent ends, because its node has failed: {}", error_text(error)));
   }
 
+  hearsay::node_status status() const {
+    constexpr std::chrono::milliseconds longest = std::chrono::seconds(3);
+    const std::chrono::milliseconds time = std::min(options_.contact_time, longest);
+    return time.count() == 0 ? node_.status() : node_.status(time);
+  }
+
+  void forget(const std::string& name) {
+    const auto has_name = [&](const auto& each) { return each.second.profile.name == name; };
+    node_.wait_for(options_.contact_time, [&] { return std::ranges::none_of(node_.members(), has_name); });
+    node_.forget(name);
+  }
+
   /// Whether clients would see the data of the cluster.
   bool ready() {
     if (ending_ || node_.error()) return false;
@@ -296,10 +308,10 @@ class agent {
         stop_.notify();
         break;
       case operation::status:
-        made.text = json_text(status_json(node_.status()));
+        made.text = json_text(status_json(status()));
         break;
       case operation::forget:
-        node_.forget(wanted.name);
+        forget(wanted.name);
         break;
       case operation::names:
         made.names = data_.names();

@@ -22,6 +22,8 @@ struct agent_options {
   program::log_format log_format = program::log_format::plain;
   std::size_t clients = 64;                  ///< connections at a time, watches included; more are refused
   std::chrono::milliseconds patience{2000};  ///< with a client that stops within a request, or does not read
+  /// How long `status` and `forget` may wait for the first contact with the members, or its failure.
+  std::chrono::milliseconds contact_time{0};
 };
 
 /// Runs a node and serves commands until `leave`, SIGINT or SIGTERM. Returns whether enough members have its

@@ -226,6 +226,8 @@ int run_in_folder(arguments& given) {
   settings.node.log_info = [](std::string_view) {};
   const program::temporary_folder place;
   given.agent.ipc = given.client.ipc = place.path() / "agent";
+  given.agent.contact_time =
+      std::chrono::duration_cast<std::chrono::milliseconds>(given.client.timeout * 3 / 4);
   int code = program::exit_done;
   if (!program::with_own_agent(given.agent, [&] { code = run_command(given); }))
     throw program::command_failed("the folder has not saved the last updates", program::exit_timeout);

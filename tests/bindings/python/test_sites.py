@@ -6,6 +6,7 @@ import functools
 import json
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
@@ -227,6 +228,20 @@ def test_a_command_takes_the_options_of_the_workers_and_shows_their_silent_seed(
     web.end()
     members = command(tmp_path / "cache", "members", env={**os.environ, "HEARSAY_SECRET": secret})
     assert [listen in each for each in members.splitlines() if "tcp:" in each] == [True]
+
+
+def test_the_commands_notice_a_machine_that_has_ended_after_the_last_worker(start, tmp_path):
+    secret, here, there = hearsay.new_secret(), *(f"tcp://127.0.0.1:{free_port()}" for _ in range(2))
+    other = start(tmp_path / "other", secret=secret, listen=there, name="other")
+    web = start(secret=secret, listen=here, seeds=there, name="web")
+    assert web(f"cache.set('price', 5), cache.node.sync(2, {PATIENCE})") == (None, None)
+    web.end()
+    other.kill()
+    shutil.copytree(tmp_path / "cache", tmp_path / "same", ignore=shutil.ignore_patterns("*.socket"))
+    env = {**os.environ, "HEARSAY_SECRET": secret}
+    status = subprocess.run([os.environ["AGENT"], "--shared-dir", tmp_path / "same", "status"], env=env, capture_output=True)
+    assert status.returncode == 5, status
+    command(tmp_path / "cache", "forget", "other", "--timeout", PATIENCE, env=env)
 
 
 def test_an_agent_keeps_a_standby_current(start, tmp_path):
