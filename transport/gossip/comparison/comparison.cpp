@@ -72,7 +72,7 @@ void comparison::on_fetch(peer& from, const fetch& body, instant now) {
 }
 
 bool comparison::owes_turn() const {
-  return (run_ && run_->kind == scope::reverse && run_->request != 0) ||
+  return (run_ && run_->kind == scope::reverse && run_->request != 0) || !finished_turns_.empty() ||
          std::ranges::any_of(reverse_checks_, [](const auto& each) { return each.second != 0; });
 }
 
@@ -181,6 +181,7 @@ void comparison::leave(replica_id peer) {
   }
   merges_.erase(peer);
   reverse_checks_.erase(peer);
+  finished_turns_.erase(peer);
 }
 
 // The peer does not answer, or its batches do not come. A later round begins another comparison.
@@ -507,7 +508,8 @@ void comparison::finish(instant now) {
     return with_.out.send(
         with->endpoint, offer{.vector = {}, .number = done.request, .objects = done.objects, .answer = true});
   with->strays = done.first->strays;
-  if (done.request != 0) answer_turn(*with, done.request, now);
+  if (done.request != 0) finished_turns_[done.peer] = done.request;
+  answer_turns(now);
   if (now < held_until_ && done.kind == scope::all && compared_with_ == replica_id{}) {
     // The peer's comparison takes about as long as this one. Then the other peers get their offers.
     const duration took = now - (held_until_ - hold_time);
@@ -520,15 +522,19 @@ void comparison::finish(instant now) {
     with_.out.send(with->endpoint, offer{.vector = {}, .turn = true});
 }
 
-// Names the batches with the tombstones that this node has made for the peer; see `dead_entries`.
-void comparison::answer_turn(const peer& to, std::uint32_t request, instant now) {
-  if (with_.postponed.is_merging()) return;  // the peer asks again
+// Names the batches with the tombstones that this node has made for these peers; see `dead_entries`.
+void comparison::answer_turns(instant now) {
+  if (finished_turns_.empty() || with_.postponed.is_merging()) return;
   with_.own.flush(now);
   version_vector all = with_.versions;
   if (!with_.own.is_folded() && !with_.own.is_stalled()) all.raise(with_.identity.id(), with_.own.needed());
-  with_.out.send(
-      to.endpoint,
-      offer{.vector = {all.entries().begin(), all.entries().end()}, .number = request, .answer = true});
+  for (const auto& [who, request] : std::exchange(finished_turns_, {})) {
+    const peer* const to = with_.peers.find(who);
+    if (to == nullptr) continue;
+    with_.out.send(
+        to->endpoint,
+        offer{.vector = {all.entries().begin(), all.entries().end()}, .number = request, .answer = true});
+  }
 }
 
 void comparison::on_batches(instant now) {
@@ -585,6 +591,7 @@ void comparison::tick(instant now) {
   }
   if (run_ && run_->retry <= now) proceed(now);
   if (run_ && run_->pull <= now) pull(now);
+  answer_turns(now);
   if (!run_ && !with_.gaps.all().empty() && repair_at_ <= now) repair(now);
   if (!run_ && !merges_.empty()) begin_merge(now);
   if (auto job = run_ ? std::nullopt : with_.compaction.take_job(now))
@@ -594,6 +601,7 @@ void comparison::tick(instant now) {
 }
 
 instant comparison::next() const {
+  if (!finished_turns_.empty() && !with_.postponed.is_merging()) return instant{0};
   if (run_) return std::min({run_->retry, run_->pull, with_.copies.next()});
   if (!merges_.empty()) return instant{0};
   return std::min({reverse_checks_.empty() ? instant::max() : held_until_, with_.compaction.next(),

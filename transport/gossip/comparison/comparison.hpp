@@ -187,7 +187,7 @@ class comparison {
   duration patience() const;
   void start_over(instant now);
   void finish(instant now);
-  void answer_turn(const peer& to, std::uint32_t request, instant now);
+  void answer_turns(instant now);
   bool is_snapshot(const object_key& key) const;
   bool is_open(const object_key& key) const;
   void pull(instant now);
@@ -197,6 +197,7 @@ class comparison {
   std::optional<run> run_;
   std::map<replica_id, offer> merges_;                  // requests of peers; at most one for each peer
   std::map<replica_id, std::uint32_t> reverse_checks_;  // likewise, with `run::request`
+  std::map<replica_id, std::uint32_t> finished_turns_;  // likewise; their answers wait for the end of a merge
   std::uint32_t questions_ = 0;                         // so far
   std::size_t incomplete_ = 0;                          // number of incomplete objects at the last tick
   duration repair_pause_{0};
