@@ -33,7 +33,6 @@ struct site : members {
     gossip::options its = options;
     its.seeds = {name(keeper)};
     its.mirror = true;
-    its.max_clock_lead = gossip::for_ever;
     const std::size_t number = size();
     add(its);
     crash(number);
@@ -208,6 +207,24 @@ TEST_CASE("a keeper knows its process, although that dials it under another endp
   }
   REQUIRE(all[1].has_joined());
   CHECK(all[0].peers().all().at(all.name(1)).takes_pushes);  // or its clock would count as that of a machine
+}
+
+TEST_CASE("all processes of a folder show its writes after their clock is set back") {
+  site all(1);
+  const std::size_t writer = all.add_process(0), idle = all.add_process(0);
+  all.read(0, map);
+  all.run_for(10min);
+  all.write(writer, map, 0);
+  REQUIRE(all.sync(writer, 1));
+  for (std::size_t i = 0; i < all.size(); ++i) all.clock_of(i).offset = -two_hours;
+  all.run_for(3min);
+  if (GENERATE(false, true)) all.restart_with_data(0, all.options), all.run_for(5s);
+  CHECK(all.read(idle, map) == token_set{0});
+  const std::size_t late = all.add_process(0);
+  CHECK(all.read(late, map) == token_set{0});
+  all.write(late, map, 1);
+  all.run_for(1s);
+  CHECK(all.read(writer, map) == token_set{0, 1});
 }
 
 TEST_CASE("a process counts its keeper, although that has followed a jump of their clock first") {

@@ -238,7 +238,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   remote->handles_churn = (body.abilities & hello::handles_churn) != 0;
   remote->takes_updates = (body.abilities & hello::takes_updates) != 0;
   remote->takes_pushes = (body.abilities & hello::takes_pushes) != 0;
-  if (body.time != 0) with_.clocks.on_time(*remote, body.time, now);
+  with_.clocks.on_hello(*remote, body, now);
   with_.catching_up.on_hello(*remote, body, now);
   const hello answer = with_.survey.on_hello(*remote, body, now);
   if (!body.answer) with_.out.answer(body.endpoint, answer);

@@ -128,7 +128,7 @@ struct engine_parts {
   export_survey exports{{options, identity, ledger.origins, ledger.versions, ledger.objects, peers, fragments,
                          seeds, rounds, dead, catching_up, group, survey}};
   usage_meter usage{ledger.objects};
-  clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
+  clock_watch clocks{{options, events, identity, ledger.stamps, ledger.postponed, peers, out}};
   limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};
 
   id_changes ids;

@@ -130,6 +130,34 @@ TEST_CASE_METHOD(shared_folder_test, "a folder whose seeds are silent is no majo
   CHECK(log.await("begins empty") == 1);
 }
 
+TEST_CASE_METHOD(shared_folder_test, "a job whose clock is far ahead does not take a folder to the future") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  node worker(here);
+  hearsay::node_options of_job{.name = "fast", .log = log.sink(), .secret = here.secret};
+  for (const auto& [id, member] : worker.members()) {
+    if (!member.profile.endpoint.starts_with("out:")) of_job.seeds = {member.profile.endpoint};
+  }
+  const auto put = [](node& at, const std::string& key) {
+    at.open<strings>("map").update([&](auto& all, auto& me) { all.put(me, key, ""); });
+  };
+  const auto shown = worker.open<strings>("map");
+  auto fast = of_job;
+  fast.time = [] { return hearsay::system_milliseconds() + 7'200'000; };
+  node wrong(fast);
+  put(wrong, "early");
+  visits(wrong).update(plus(1));
+  REQUIRE(eventually([&] { return visits(worker).value() == 1; }));
+  CHECK_FALSE(shown.contains("early"));
+
+  put(worker, "now");
+  worker.sync();
+  of_job.name = "right";
+  node right(of_job);
+  REQUIRE(eventually([&] { return visits(right).value() == 1; }));
+  CHECK(eventually([&] { return right.open<strings>("map").contains("now"); }));
+}
+
 TEST_CASE_METHOD(shared_folder_test, "the export of a folder that has just started warns of a silent seed") {
   auto with_seed = options();
   with_seed.secret = hearsay::key_pair().secret();

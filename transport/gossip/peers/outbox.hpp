@@ -17,6 +17,7 @@
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/gossip/peers/hello_bits.hpp"
 #include "transport/gossip/peers/standing.hpp"
 
 namespace hearsay::gossip {
@@ -44,6 +45,8 @@ class outbox {
   void send(const std::string& endpoint, hello body) {
     body.abilities |= hello::of_engine | standing_.bits();
     if (keeper_.contains(endpoint)) body.abilities |= hello::takes_pushes;
+    if (latest_stamp_ != 0 && body.asked_at == 0 && body.release == 0)
+      body.abilities |= hello_bits::has_latest_stamp, body.asked_at = latest_stamp_;
     send(endpoint, hello::id, wire::encode(body));
   }
   /// Queues a vector. One that names its reader gets the caveats of this engine.
@@ -67,6 +70,8 @@ class outbox {
   /// Lets the hellos to these endpoints ask for batches; see `pushes`. The other hubs of a mirror would
   /// repeat them.
   void set_keeper(std::set<std::string> endpoints) { keeper_ = std::move(endpoints); }
+  /// Sets the time of `hello_bits::has_latest_stamp` in milliseconds, or 0 for none.
+  void set_latest_stamp(std::uint64_t time) { latest_stamp_ = time; }
   /// Changes the standing in all later frames.
   void set_standing(const standing& own) { standing_ = own; }
 
@@ -78,6 +83,7 @@ class outbox {
   std::uint32_t cluster_;
   replica_id sender_;
   standing standing_;
+  std::uint64_t latest_stamp_ = 0;
   std::set<std::string> keeper_;  // the one that is dialled, and the one that it announces
   counters& stats_;
   std::deque<outgoing> frames_;

@@ -287,7 +287,7 @@ std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
 }
 
 bool peer_table::is_ahead(std::uint64_t time, std::uint64_t of_clock) const {
-  const duration lead = role_rules(options_).clock_lead;
+  const duration lead = options_.max_clock_lead;
   return time > of_clock && time - of_clock > static_cast<std::uint64_t>(lead / std::chrono::milliseconds(1));
 }
 

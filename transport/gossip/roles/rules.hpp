@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <chrono>
-
 #include <hearsay/gossip/options.hpp>
 
 namespace hearsay::gossip {
@@ -19,12 +17,7 @@ class role_rules {
         client_(of.is_client()),
         reader_(of.role == role::reader),
         mirror_(of.mirror),
-        stores_(of.storage != nullptr),
-        clock_lead(of.mirror ? std::chrono::minutes(1) : of.max_clock_lead) {}
-
-  /// How far right clocks may differ. The options of a mirror have no limit, since its keeper judges the
-  /// stamps.
-  duration clock_lead;
+        stores_(of.storage != nullptr) {}
 
   /// Only the transport knows the rights of a peer. So no hello, seed or list of members may add one.
   bool has_only_attached_peers = in_space_;

@@ -80,7 +80,7 @@ class member_report {
 
   /// This node blames its own clock only if most members differ from it in the same direction.
   void judge_clocks() {
-    const duration allowed = role_rules(node_.options).clock_lead / 2;
+    const duration allowed = node_.options.max_clock_lead / 2;
     std::vector<const member_status*> ahead, behind;
     std::size_t measured = 0;
     for (const member_status& each : to_.members) {
@@ -125,7 +125,7 @@ class member_report {
   void add_unlisted_peers(const membership::members& members) {
     for (const auto& [endpoint, each] : node_.peers.all()) {
       if (members.find(each.id) == nullptr && each.unanswered == 0 && !each.closed &&
-          node_.survey.of(each.id).clock_offset > role_rules(node_.options).clock_lead / 2)
+          node_.survey.of(each.id).clock_offset > node_.options.max_clock_lead / 2)
         add(each.id, {endpoint, endpoint, "alive"});
     }
   }

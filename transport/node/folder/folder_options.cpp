@@ -123,9 +123,6 @@ node_options folder_options::for_mirror(const std::string& name, node_options gi
   made.advertise = no_address;
   made.seeds.clear();
   made.gossip = as_mirror(common_.gossip, name);
-  // The keeper judges the stamps. After the clock is set back, it has some that a new process would hold
-  // back.
-  made.gossip.max_clock_lead = gossip::for_ever;
   made.log = std::move(given.log);
   made.log_info = std::move(given.log_info);
   made.on_event = std::move(given.on_event);

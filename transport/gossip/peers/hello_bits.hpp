@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+
+#include <hearsay/gossip/message.hpp>
+
+/// The bits of `hello::abilities` above those in message.hpp. Only the parts of an engine use them.
+namespace hearsay::gossip::hello_bits {
+
+/// In the answer to `hello::asks_status`: the sender has `survey::missed_nodes`.
+inline constexpr std::uint64_t misses_nodes = hello::awaits_copy << 1;
+/// Likewise: the sender waits for a judge to erase its `dead_entries`.
+inline constexpr std::uint64_t awaits_judge = misses_nodes << 1;
+/// Likewise: the sender has seeds, and `catching_up::expects_data`.
+inline constexpr std::uint64_t expects_data = awaits_judge << 1;
+/// In any other hello: `asked_at` is the time in the future up to which the sender accepts stamps.
+inline constexpr std::uint64_t has_latest_stamp = expects_data << 1;
+
+}  // namespace hearsay::gossip::hello_bits
