@@ -58,6 +58,9 @@ struct absence : members {
     REQUIRE(run_until(now() + 5min, [&] { return wait.ready(now()); }));
     CHECK(wait.flaw().empty());
     CHECK(wait.warning().empty());
+    return imported(from);
+  }
+  token_set imported(std::size_t from) {
     members fresh(1);
     tokens::import(fresh[0], disk_of(from).records(), fresh.now());
     return fresh.read(0, map);
@@ -165,6 +168,52 @@ TEST_CASE("an export of a shared folder that has just returned has no dead key")
   const std::size_t copy = all.add_process(1, true);
   REQUIRE(all.run_until(all.now() + 5min, [&] { return all[copy].caught_up(); }));
   CHECK(all.exported(copy) == live);
+}
+
+TEST_CASE("an export that is disturbed while a judge checks its node has no dead key, or says so") {
+  const std::string fault = GENERATE("the judge pauses", "the keeper restarts", "the keeper ends");
+  const bool is_shared = fault != "the judge pauses" || GENERATE(false, true);
+  CAPTURE(fault, is_shared);
+  absence all(true, 2, 600);
+  all.set(1, 0, {.latency_min = 20ms, .latency_max = 20ms, .bytes_per_second = 200'000});
+  all.heal();
+  all.restart_away(false);
+  REQUIRE(all.run_until(all.now() + 2min, [&] { return all.has_note(); }));
+  all.run_for(2s);
+  const std::size_t exporter = is_shared ? all.add_process(1, true) : 1;
+  REQUIRE((!is_shared || all.run_until(all.now() + 5min, [&] { return all[exporter].caught_up(); })));
+  gossip::export_wait wait = all[exporter].prepare_export(all.now());
+  REQUIRE_FALSE(all.run_until(all.now() + 2s, [&] { return wait.ready(all.now()); }));
+  if (fault == "the judge pauses") all.pause(0), all.at(all.now() + 6s, [&] { all.resume(0); });
+  if (fault == "the keeper restarts") all.restart_away(false);
+  if (fault == "the keeper ends") all.crash(1);
+  REQUIRE(all.run_until(all.now() + 10min, [&] { return wait.ready(all.now()); }));
+  CHECK((all.imported(exporter) == live || !wait.flaw().empty() || !wait.warning().empty()));
+}
+
+TEST_CASE("a judge fetches each unopened map of two returning nodes only a few times") {
+  absence all(true, 3, 600, {1, 2});
+  all.set({.latency_min = 20ms, .latency_max = 20ms, .bytes_per_second = 1'000'000});
+  all.options.seeds = {all.name(0)};
+  all.heal();
+  all.restart_away(false), all.restart_with_data(2, all.options);
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[1].caught_up() && all[2].caught_up(); }));
+  CHECK(all.read(1, map) == live);
+  CHECK(all.read(2, map) == live);
+}
+
+TEST_CASE("a node gives up on a judge that is busy for ever") {
+  absence all(false);
+  all.copy();
+  const hearsay::replica_id judge = all[0].self().id();
+  all.cut(1, 0);
+  const auto busy =
+      hearsay::wire::seal(static_cast<std::uint8_t>(gossip::offer::id), hearsay::wire::cluster_tag("hearsay"),
+                          judge, hearsay::wire::encode(gossip::offer{.vector = {}, .answer = true}));
+  const gossip::instant begun = all.now();
+  for (all.run_for(20ms); all.has_note() && all.now() < begun + 20min; all.run_for(1s))
+    all[1].receive(busy, all.now());
+  CHECK((all.now() - begun > 10min && all.now() - begun < 11min));
 }
 
 TEST_CASE("a node waits for a judge that compares with another one for a long time") {

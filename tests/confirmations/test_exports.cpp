@@ -81,6 +81,20 @@ TEST_CASE("an export of a shared folder has the confirmed writes that are still 
   CHECK(tokens::read(fresh[0], set, count, fresh.now()).size() == count);
 }
 
+TEST_CASE("an export of a shared folder gives another machine the time to connect") {
+  exporters all(2);
+  gossip::options of_copy = all.options;
+  of_copy.seeds = {members::name(0)};
+  of_copy.mirror = true;
+  all.add(of_copy);
+  all.set_behind_nat(2);
+  all.restart(2, of_copy);
+  all.clog(2, 1);
+  REQUIRE(all.run_until(all.now() + 1s, [&] { return all[2].caught_up(); }));
+  all.at(all.now() + 2s, [&] { all.heal(); });
+  CHECK(all.warning_of_export(2).empty());
+}
+
 TEST_CASE("an export at a busy node gives up on the writes of a peer that has died after its answer") {
   members all(3);
   all.read(2, set);

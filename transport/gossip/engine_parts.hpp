@@ -122,9 +122,9 @@ struct engine_parts {
                              comparison}};
 
   // status/
-  gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.own,
-                         ledger.gaps, ledger.durability, peers, out, seeds, catching_up, dead, rounds,
-                         holders, group, ledger.copied, comparison}};
+  gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.objects,
+                         ledger.own, ledger.gaps, ledger.durability, peers, out, seeds, catching_up, dead,
+                         rounds, holders, group, ledger.copied, comparison}};
   export_survey exports{{options, identity, ledger.origins, ledger.versions, ledger.objects, peers, fragments,
                          seeds, rounds, dead, catching_up, group, survey}};
   usage_meter usage{ledger.objects};

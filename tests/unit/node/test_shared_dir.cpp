@@ -158,6 +158,15 @@ TEST_CASE_METHOD(shared_folder_test, "a job whose clock is far ahead does not ta
   CHECK(eventually([&] { return right.open<strings>("map").contains("now"); }));
 }
 
+TEST_CASE_METHOD(shared_folder_test, "the export of a new folder fails while its seed is down") {
+  auto with_seed = options();
+  with_seed.secret = hearsay::key_pair().secret();
+  with_seed.seeds = {"tcp://127.0.0.1:1"};
+  node first(with_seed);
+  CHECK_THROWS_WITH(first.export_to(path + "-2"), Catch::Contains("has not got all data"));
+  CHECK_FALSE(first.catch_up(300ms));  // or the keeper would have caught up with the copy for the export
+}
+
 TEST_CASE_METHOD(shared_folder_test, "the export of a folder that has just started warns of a silent seed") {
   auto with_seed = options();
   with_seed.secret = hearsay::key_pair().secret();

@@ -4,12 +4,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "transport/gossip/peers/own_keeper.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
-// See `source_facts::other::child`.
+// See `source_facts::other::child`. The copy for the export of a shared folder is one, although it has a
+// disk.
 bool is_child(const peer& remote, const standing& said) {
-  return !said.has_disk && remote.endpoint.starts_with("out:");
+  return is_own_process(remote) || (!said.has_disk && remote.endpoint.starts_with("out:"));
 }
 
 }  // namespace

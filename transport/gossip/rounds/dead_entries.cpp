@@ -14,6 +14,10 @@ const peer* dead_entries::judge(instant now) const {
   return found == nullptr || with_.standings.is_silent(*found, now) ? nullptr : found;
 }
 
+replica_id dead_entries::silent_judge(instant now) const {
+  return with_.durability.may_have_dead_entries() && !has_judge(now) ? asked_ : replica_id{};
+}
+
 bool dead_entries::wait_for(const peer& source, instant now) {
   if (with_.durability.may_have_dead_entries()) wait_.chosen = source.id;
   tick(now);
@@ -83,7 +87,8 @@ void dead_entries::on_fetch(const peer& from, instant now) {
 void dead_entries::on_offer(const peer& from, const offer& body) {
   if (!body.answer || wait_.requests == 0) return;
   if (body.number == number()) wait_.tombstones.emplace(body.vector);
-  if (body.number == 0 && from.id == asked_) wait_.requests = 1, ++steps_;  // it is busy with another node
+  const bool is_busy = body.number == 0 && from.id == asked_;
+  if (is_busy && wait_.delays < most_delays) wait_.requests = 1, ++wait_.delays, ++steps_;
 }
 
 }  // namespace hearsay::gossip

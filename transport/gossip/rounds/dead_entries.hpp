@@ -18,7 +18,7 @@ namespace hearsay::gossip {
 /// waits for the result. Unless another one is chosen, that is the peer whose receipts this node has lacked.
 ///
 /// > Until the result is on the disk, this node is no copy for the machine of the judge, which could
-/// otherwise > be switched off.
+/// > otherwise be switched off.
 class dead_entries {
  public:
   struct needs {
@@ -36,11 +36,16 @@ class dead_entries {
   /// A peer may refuse all data of this node. So the node gives up after so many requests, a second apart.
   /// Those during an outage do not count, nor those while the judge compares with another node.
   static constexpr unsigned most_requests = 15;
+  /// But a judge can claim the latter only so often.
+  static constexpr unsigned most_delays = 600;
 
   explicit dead_entries(const needs& with) : with_(with) {}
 
   /// True while this node waits for a peer that is not silent.
   bool has_judge(instant now) const { return judge(now) != nullptr; }
+  /// The last judge, if it has fallen silent before its result, and no other one has taken its place.
+  /// Otherwise 0.
+  replica_id silent_judge(instant now) const;
   /// Makes a peer the judge, if this node needs one. Returns true until the wait is over.
   bool wait_for(const peer& source, instant now);
   /// Chooses a judge if this node has restarted, or its judge is gone or silent.
@@ -63,6 +68,7 @@ class dead_entries {
   struct wait {
     std::optional<replica_id> chosen{};
     unsigned requests = 0;
+    unsigned delays = 0;
     instant due{0};
     std::optional<goal> tombstones{};  // the batches that the judge had afterwards
   };

@@ -2,6 +2,7 @@
 #include "transport/gossip/status/export_survey.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "transport/gossip/peers/own_keeper.hpp"
 #include "transport/membership/votes.hpp"
@@ -22,8 +23,12 @@ void export_survey::on_vector(replica_id who, std::span<const version_vector::en
   const auto found = goals_.find(who);
   // A vector that comes before the answer to the hello may have waited while this process was stopped.
   if (found == goals_.end() || with_.survey.of(who).awaited) return;
-  const bool is_last = keeper_.times != 0 && !keeper_.is_answered && !with_.survey.of(who).awaits_judge &&
-                       is_own_keeper(with_.options, with_.peers.find(who));
+  const survey::record& said = with_.survey.of(who);
+  const bool is_asked =
+      keeper_.is_asked && !keeper_.is_answered && is_own_keeper(with_.options, with_.peers.find(who));
+  const bool is_last = is_asked && !said.awaits_judge && !said.expects_data;
+  if (is_asked && said.awaits_judge) ++keeper_.steps;        // its own wait ends without progress
+  if (is_asked && !is_last) keeper_.until = instant::max();  // silence is no answer any more, nor is its end
   keeper_.is_answered |= is_last;
   if (!is_last && found->second && !found->second->is_outdated_by(theirs)) return;
   std::vector<version_vector::entry>& lacking = found->second.emplace(theirs).lacking;
@@ -47,7 +52,7 @@ bool export_survey::ask_latecomers(instant now) {
     return true;
   };
   const auto is_peer = [this](replica_id who) { return with_.peers.find(who) != nullptr; };
-  if (std::erase_if(greeted_, is_peer) != 0 && now < asked_ + patience)
+  if (std::erase_if(greeted_, is_peer) != 0 && now < asked_ + greeting_patience)
     asked_ = now;  // they are asked only now
   if (server() != nullptr && role_rules(with_.options).relies_on_server) return add(server()->id);
   const seed_census seeds = with_.seeds.census(now);
@@ -80,7 +85,8 @@ std::optional<std::uint64_t> export_survey::missing_batches(instant now) {
   if (ask_latecomers(now)) missing = 0;
   for (const auto& [who, answer] : goals_) {
     if (!answer) {
-      if (now < asked_ + patience) missing = missing.value_or(0);
+      if (now < asked_ + (greeted_.contains(who) ? greeting_patience : patience))
+        missing = missing.value_or(0);
       continue;
     }
     for (const auto& [origin, sequence] : answer->lacking) {
@@ -91,16 +97,14 @@ std::optional<std::uint64_t> export_survey::missing_batches(instant now) {
   return missing;
 }
 
-// The copy for the export of a shared folder has the dead entries of its keeper, but only the keeper can know
-// that. It may have learned so since its first answer, and from the same batches.
+// The copy for the export of a shared folder has what its keeper has. Only the keeper knows whether that
+// lacks the data of its seeds, or has dead entries. It may have learned the latter from the same batches.
 bool export_survey::awaits_keeper(instant now) {
   const peer* const keeper =
       with_.peers.latest([this](const peer& each) { return is_own_keeper(with_.options, &each); });
-  if (keeper == nullptr || keeper_.is_answered) return false;
-  const survey::record& said = with_.survey.of(keeper->id);
-  if (keeper_.times == 0 || said.awaits_judge) keeper_.until = now + patience;
-  if (keeper_.times == 0 || now >= repeated_ + repeat_pause) {
-    if (keeper_.times == 0 || !said.awaited) ++keeper_.times;
+  if (keeper_.is_answered) return false;
+  if (keeper != nullptr && (!keeper_.is_asked || now >= repeated_ + repeat_pause)) {
+    if (!std::exchange(keeper_.is_asked, true)) keeper_.until = now + patience;
     repeated_ = now;
     with_.survey.ask(*keeper, now);
   }
@@ -113,7 +117,7 @@ std::optional<export_wait::fetch> export_survey::progress(instant now) {
   if (!is_first && !missing && !with_.dead.has_judge(now) && !awaits_keeper(now)) return std::nullopt;
   // The parts of a large update count, too. Whole batches count only if the export needs them.
   std::uint64_t count = (is_first ? 0 : missing.value_or(0)) + with_.fragments.arriving_bytes() +
-                        with_.dead.steps() + keeper_.times;
+                        with_.dead.steps() + keeper_.steps;
   for (const auto& [origin, sequence] : with_.origins.received()) {
     if (origin != with_.identity.id()) count += sequence - (is_first ? 0 : with_.origins.merged(origin));
   }
@@ -151,7 +155,7 @@ std::set<std::string> export_survey::silent_nodes(instant now) const {
     if (asked != goals_.end() && asked->second) return {};
     return {"the server"};
   }
-  std::set<std::string> names = with_.survey.unlisted_nodes(now);
+  std::set<std::string> names = with_.survey.missed_nodes(now);
   if (!with_.group) {
     for (const replica_id who : with_.seeds.nodes()) {
       if (goals_.contains(who) && !goals_.at(who)) names.insert(with_.peers.find(who)->endpoint);

@@ -37,6 +37,8 @@ class export_survey {
   };
 
   static constexpr duration patience = std::chrono::seconds(1);  ///< for an answer
+  /// For that of a member to which this node has to connect first, which takes several round trips.
+  static constexpr duration greeting_patience = std::chrono::seconds(3);
   static constexpr duration repeat_pause = std::chrono::milliseconds(100);
 
   explicit export_survey(const needs& with) : with_(with) {}
@@ -68,9 +70,9 @@ class export_survey {
   instant repeated_{0};
 
   struct last_question {  // to the keeper, once all other batches are here
-    instant until = instant::max();
-    std::uint64_t times = 0;
-    bool is_answered = false;
+    instant until{0};
+    std::uint64_t steps = 0;
+    bool is_asked = false, is_answered = false;
   } keeper_;
 };
 

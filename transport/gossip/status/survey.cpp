@@ -6,6 +6,7 @@
 
 #include <hearsay/version.hpp>
 
+#include "transport/gossip/peers/hello_bits.hpp"
 #include "transport/gossip/peers/own_keeper.hpp"
 #include "transport/membership/votes.hpp"
 
@@ -114,7 +115,7 @@ bool survey::may_vote(replica_id who) const {
 }
 
 // Machines with new disks form a cluster of their own while the seed with the old data is down.
-std::set<std::string> survey::unlisted_nodes(instant now) const {
+std::set<std::string> survey::missed_nodes(instant now) const {
   std::set<std::string> names, endpoints;
   std::set<replica_id> ids;
   if (with_.group) {
@@ -124,6 +125,12 @@ std::set<std::string> survey::unlisted_nodes(instant now) const {
       names.insert(each.name), endpoints.insert(each.endpoint);
   }
   for (std::string& seed : with_.seeds.down(endpoints, ids, now)) names.insert(std::move(seed));
+  const replica_id judge = with_.dead.silent_judge(now);
+  if (const membership::member* const listed = with_.group ? with_.group->known().find(judge) : nullptr) {
+    if (listed->status != membership::status::left) names.insert(listed->profile.name);
+  } else if (const peer* const remote = with_.peers.find(judge)) {
+    names.insert(remote->endpoint);
+  }
   return names;
 }
 
@@ -159,8 +166,10 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
     if (with_.holders.has_expired_early(now))
       answer.abilities |= hello::is_incomplete | hello::has_expired_early;
     if (with_.dead.withholds_from(from.id, now)) answer.abilities |= hello::is_incomplete;
-    if (with_.dead.has_judge(now)) answer.abilities |= awaits_judge;
-    if (!unlisted_nodes(now).empty()) answer.abilities |= misses_nodes;
+    if (with_.dead.has_judge(now)) answer.abilities |= hello_bits::awaits_judge;
+    if (!with_.seeds.none() && with_.catching_up.expects_data(with_.objects))
+      answer.abilities |= hello_bits::expects_data;
+    if (!missed_nodes(now).empty()) answer.abilities |= hello_bits::misses_nodes;
     answer.asked_at = body.asked_at;
     answer.time = wall;
     answer.release =
@@ -181,8 +190,9 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   known.cannot_save = (body.abilities & hello::cannot_save) != 0;
   known.incomplete = (body.abilities & hello::is_incomplete) != 0;
   known.has_expired_early = (body.abilities & hello::has_expired_early) != 0;
-  known.misses_nodes = (body.abilities & misses_nodes) != 0;
-  known.awaits_judge = (body.abilities & awaits_judge) != 0;
+  known.misses_nodes = (body.abilities & hello_bits::misses_nodes) != 0;
+  known.awaits_judge = (body.abilities & hello_bits::awaits_judge) != 0;
+  known.expects_data = (body.abilities & hello_bits::expects_data) != 0;
   // The peer has read its clock between the question and now, so a delay never looks like a wrong clock.
   known.clock_offset = body.time > wall            ? limited_offset(body.time - wall)
                        : body.time < body.asked_at ? -limited_offset(body.asked_at - body.time)

@@ -36,6 +36,7 @@ class survey {
     const batch_log& log;
     const gossip::origins& origins;
     const version_vector& versions;
+    const object_table& objects;
     const own_batches& own;
     const gossip::gaps& gaps;
     const gossip::durability& durability;
@@ -52,10 +53,6 @@ class survey {
   };
 
   static constexpr std::size_t most_asked = 32;  ///< peers in one call of `ask`
-  /// A bit in the answer to `hello::asks_status`: the sender has `unlisted_nodes`.
-  static constexpr std::uint64_t misses_nodes = hello::awaits_copy << 1;
-  /// Likewise: the sender waits for a judge to erase its `dead_entries`.
-  static constexpr std::uint64_t awaits_judge = misses_nodes << 1;
 
   /// What this node knows of a peer.
   struct record {
@@ -71,8 +68,9 @@ class survey {
     bool cannot_save = false;                 ///< see `hello`; its vector then shows more than it keeps
     bool incomplete = false;                  ///< likewise
     bool has_expired_early = false;           ///< likewise
-    bool misses_nodes = false;                ///< see `survey::misses_nodes`
-    bool awaits_judge = false;                ///< see `survey::awaits_judge`
+    bool misses_nodes = false;                ///< see `hello_bits`
+    bool awaits_judge = false;                ///< likewise
+    bool expects_data = false;                ///< likewise
   };
 
   explicit survey(const needs& with) : with_(with) {}
@@ -87,8 +85,9 @@ class survey {
   void ask(const peer& remote, instant now);
   /// Requires a list of members. True for a peer that is not in it, too, because it may be a hidden member.
   bool may_vote(replica_id who) const;
-  /// The seeds that are down and the dead members, if the list of members does not have them.
-  std::set<std::string> unlisted_nodes(instant now) const;
+  /// The seeds that are down and the dead members, if the list of members does not have them, and a judge
+  /// that has fallen silent.
+  std::set<std::string> missed_nodes(instant now) const;
   /// True if the answers show that the clock of this machine has ended entries too early.
   bool has_expired_early(instant now) const;
   /// Why one of these peers might lose a write when this node adopts an era, or null; see `erasure::adopts`.
