@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // A machine whose clock is so far ahead that it ends entries with a TTL which the others still have.
+#include <fmt/format.h>
+
 #include "tests/storm/cluster.hpp"
 
 namespace storm {
@@ -27,8 +29,12 @@ void cluster::run_with_fast_clock() {
   log_in("ann");
   note(fast.name, "has a fast clock");
   set_clock(error);
-  run(3min + 30s);
+  run(2min);
+  const std::string key = fmt::format("early {}", now() / 1ms);
+  open(fast, ballast_).apply({{"do", "set"}, {"key", key}, {"value", ""}}, now());
+  run(1min + 30s);
 
+  require(!open(writer, ballast_).value().contains(key), "a process shows a write from the future");
   require(open(writer, sessions).value().contains("ann"), "a fast clock ends an entry on another machine");
   log_in("bob");
   const std::optional<promise> said = sync(writer, lasting_, 5s);
