@@ -255,7 +255,7 @@ void cluster::return_after_a_day() {
   if (draw.one_in(2)) open(away, ballast_);
   run(10s, [&] { return away.node->stats().transfers != 0; });
   if (confirms) {
-    require(sync(asker, &asker == &writer ? 2 : majority, 2min).has_value(),
+    require(sync(asker, &asker == &writer ? 2 : 3, 2min).has_value(),
             "a member that returns confirms nothing");
     isolate(away);
   } else {
