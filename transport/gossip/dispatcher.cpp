@@ -68,6 +68,7 @@ wire::fault dispatcher::receive(std::span<const std::byte> bytes, instant now,
     with_.events.add(event_kind::refused, frame.sender, {}, error.what());
   }
   with_.clocks.report_clock_leads(now);
+  with_.folder.tick(now);
   with_.rounds.on_frame();
   with_.delivery.wake();
   with_.folds.tick(now);
@@ -238,7 +239,8 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   remote->handles_churn = (body.abilities & hello::handles_churn) != 0;
   remote->takes_updates = (body.abilities & hello::takes_updates) != 0;
   remote->takes_pushes = (body.abilities & hello::takes_pushes) != 0;
-  with_.clocks.on_hello(*remote, body, now);
+  if (body.time != 0) with_.clocks.on_time(*remote, body.time, now);
+  with_.folder.on_hello(*remote, body, now);
   with_.catching_up.on_hello(*remote, body, now);
   const hello answer = with_.survey.on_hello(*remote, body, now);
   if (!body.answer) with_.out.answer(body.endpoint, answer);

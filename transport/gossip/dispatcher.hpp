@@ -30,6 +30,7 @@
 #include "transport/gossip/rounds/catching_up.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
 #include "transport/gossip/status/clock_watch.hpp"
+#include "transport/gossip/status/folder_clock.hpp"
 #include "transport/gossip/status/limit_watch.hpp"
 #include "transport/gossip/status/survey.hpp"
 
@@ -66,6 +67,7 @@ class dispatcher {
     gossip::inquiries& inquiries;
     gossip::delivery& delivery;
     clock_watch& clocks;
+    folder_clock& folder;
     id_changes& ids;
     fold_policy& policy;
     limit_watch& limits;

@@ -61,7 +61,6 @@ void engine_parts::on_shown(const peer& by, std::span<const version_vector::entr
 }
 
 void engine_parts::join(instant now) {
-  clocks.announce_accepted_stamps();
   group.reset();
   if (!options.members) return;
   const gossip::group::needs with{

@@ -128,7 +128,8 @@ struct engine_parts {
   export_survey exports{{options, identity, ledger.origins, ledger.versions, ledger.objects, peers, fragments,
                          seeds, rounds, dead, catching_up, group, survey}};
   usage_meter usage{ledger.objects};
-  clock_watch clocks{{options, events, identity, ledger.stamps, ledger.postponed, peers, out}};
+  clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
+  folder_clock folder{{options, identity, ledger.stamps, ledger.postponed, ledger.recorder, peers, out}};
   limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};
 
   id_changes ids;
@@ -142,7 +143,7 @@ struct engine_parts {
                                  out,        fragments,  seeds,       presences, contacts,       answers,
                                  comparison, joining,    catching_up, dead,      folds,          rounds,
                                  tickets,    succession, group,       inquiries, delivery,       clocks,
-                                 ids,        policy,     limits,      survey}};
+                                 folder,     ids,        policy,      limits,    survey}};
 
  private:
   loaded load_storage(start how, instant now);

@@ -37,6 +37,7 @@ void id_changes::check_witnesses(instant now) {
 
 void id_changes::check_clock(instant now) {
   const replica_id before = with_.identity.id();
+  with_.stamps.read_clock();  // the clock may have jumped within this tick
   // Peers refuse the stamps of this node while they are in the future.
   if (with_.identity.time().is_future(with_.identity.time().last())) correct_clock(now);
   with_.retention.undo_expiries(

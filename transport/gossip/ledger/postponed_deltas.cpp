@@ -99,6 +99,16 @@ void postponed_deltas::retry_at(const object_key& key, instant when) {
   retry_at_ = std::min(retry_at_, next);
 }
 
+void postponed_deltas::retry_early_ones(instant now) {
+  for (const auto& [key, when] : retries_) {
+    object_table::row* const row = with_.objects.locate(key);
+    for (set_aside_delta& each : with_.objects.take_waiting(row)) {
+      if (each.reason == obstacle::future) retry_at(key, each.retry = now);
+      with_.objects.add_waiting(row, std::move(each));
+    }
+  }
+}
+
 std::map<replica_id, std::uint64_t> postponed_deltas::waiting_for_program() const {
   std::map<replica_id, std::uint64_t> first;
   for (const auto& [key, when] : retries_) {

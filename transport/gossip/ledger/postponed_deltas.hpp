@@ -56,6 +56,8 @@ class postponed_deltas {
 
   /// Schedules another attempt to merge the deltas of an object.
   void retry_at(const object_key& key, instant when);
+  /// Lets all deltas from the future have their next attempt at once.
+  void retry_early_ones(instant now);
   /// The earliest of these times.
   instant next_retry() const { return retry_at_; }
   /// Removes and returns all of them.

@@ -26,8 +26,18 @@ std::int64_t too_early(timestamp stamp, clock& time, timestamp accepted, duratio
 
 }  // namespace
 
+// The storage gets the last stamp with each batch, so the next keeper knows it, too.
+void stamp_check::read_clock() {
+  if (!shares_clock_) return;
+  clock& time = with_.identity.time();
+  if (!time.is_future(time.last())) return time.witness(timestamp::from_milliseconds(time.wall()));
+  const auto lead = static_cast<std::uint64_t>(with_.options.max_clock_lead / std::chrono::milliseconds(1));
+  accept(timestamp::from_milliseconds(time.last().milliseconds() + lead));
+}
+
 std::optional<refusal> stamp_check::check(const object& type, delta_parts& delta, replica_id writer,
                                           bool merged_before, instant now) {
+  read_clock();
   const auto latest = [&](timestamp any_value::*which) {
     timestamp found;
     for (const auto& each : delta.decoded) found = std::max(found, *each.*which);

@@ -33,7 +33,14 @@ class stamp_check {
                                instant now);
   /// Accepts stamps up to this one from now on, even if they are in the future.
   void accept(timestamp stamp) { accepted_ = std::max(accepted_, stamp); }
-  /// The latest of these stamps.
+  /// Call it at the keeper and the processes of a shared folder. They share one clock, but follow its jumps
+  /// at different times. So each of them goes on accepting the stamps that it would have accepted before a
+  /// jump back.
+  void share_clock() { shares_clock_ = true; }
+  bool shares_clock() const { return shares_clock_; }
+  /// Lets such a node note the time. Call it with each frame and tick.
+  void read_clock();
+  /// The latest of the accepted stamps.
   timestamp accepted() const { return accepted_; }
   /// Removes and returns the origins whose deltas were set aside because their stamps are too far ahead, and
   /// by how many milliseconds.
@@ -42,6 +49,7 @@ class stamp_check {
  private:
   const needs with_;
   std::map<replica_id, std::uint64_t> clock_leads_;
+  bool shares_clock_ = false;
   timestamp accepted_;  // the latest stamp that was merged although it was in the future
 };
 

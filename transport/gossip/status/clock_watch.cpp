@@ -6,8 +6,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include "transport/gossip/peers/own_keeper.hpp"
-
 namespace hearsay::gossip {
 namespace {
 
@@ -52,22 +50,6 @@ bool clock_watch::most_disagree(std::map<replica_id, instant>& peers, replica_id
   std::erase_if(peers, [&](const auto& each) { return each.second <= now || !with_.peers.find(each.first); });
   peers[by] = now + 2 * warning_pause;
   return 2 * peers.size() > with_.peers.known();
-}
-
-void clock_watch::announce_accepted_stamps() {
-  const timestamp latest = with_.stamps.accepted();
-  with_.out.set_latest_stamp(with_.identity.time().is_future(latest) ? latest.milliseconds() : 0);
-}
-
-// After the clock of a machine is set back, its keeper has stamps in the future, and its processes have to
-// show the same. They cannot accept all stamps, since the keeper also passes on those that it holds back.
-void clock_watch::on_hello(peer& from, const hello& body, instant now) {
-  if (body.time != 0) on_time(from, body.time, now);
-  if ((body.abilities & hello_bits::has_latest_stamp) == 0 || !is_own_keeper(with_.options, &from)) return;
-  const timestamp latest = timestamp::from_milliseconds(body.asked_at);
-  if (latest <= with_.stamps.accepted()) return;
-  with_.stamps.accept(latest);
-  for (const auto& [key, when] : with_.postponed.take_retries()) with_.postponed.retry_at(key, now);
 }
 
 void clock_watch::on_time(peer& from, std::uint64_t wall, instant now) {

@@ -8,7 +8,6 @@
 #include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/event.hpp>
 
-#include "transport/gossip/ledger/postponed_deltas.hpp"
 #include "transport/gossip/ledger/stamp_check.hpp"
 #include "transport/gossip/peers/outbox.hpp"
 
@@ -21,11 +20,9 @@ namespace hearsay::gossip {
 class clock_watch {
  public:
   struct needs {
-    const gossip::options& options;
     event_list& events;
     const gossip::identity& identity;
     stamp_check& stamps;
-    postponed_deltas& postponed;
     peer_table& peers;
     outbox& out;
   };
@@ -36,10 +33,6 @@ class clock_watch {
   void report_clock_leads(instant now);
   /// Takes such a warning from a peer.
   void on_ahead(const peer& from, const ahead& body, instant now);
-  /// Call it after the start, and after each change of the id, before this node says hello.
-  void announce_accepted_stamps();
-  /// Takes what a peer says of its clock and its stamps.
-  void on_hello(peer& from, const hello& body, instant now);
   /// Takes the wall clock of a peer, in milliseconds. Most digests have 0 in its place.
   void on_time(peer& from, std::uint64_t wall, instant now);
 

@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/gossip/status/folder_clock.hpp"
+
+#include "transport/gossip/peers/own_keeper.hpp"
+
+namespace hearsay::gossip {
+namespace {
+
+// In milliseconds. The limit keeps rising while another machine goes on with the old time.
+constexpr std::uint64_t told_step = 500;  // a node accepts twice as much beyond its limit
+constexpr std::uint64_t saved_step = 30'000;
+
+}  // namespace
+
+folder_clock::folder_clock(const needs& with) : with_(with) {
+  if (role_rules(with_.options).has_keeper) with_.stamps.share_clock();
+}
+
+void folder_clock::on_hello(const peer& from, const hello& body, instant now) {
+  if (is_own_process(from)) with_.stamps.share_clock();
+  if ((body.abilities & hello_bits::has_latest_stamp) != 0 && is_own_keeper(with_.options, &from))
+    with_.stamps.accept(timestamp::from_milliseconds(body.asked_at));
+  tick(now);
+}
+
+void folder_clock::tick(instant now) {
+  if (!with_.stamps.shares_clock()) return;
+  with_.stamps.read_clock();
+  const std::uint64_t latest = with_.stamps.accepted().milliseconds();
+  if (latest <= told_ + told_step || !with_.identity.time().is_future(with_.stamps.accepted())) return;
+  with_.out.set_latest_stamp(told_ = latest);
+  for (const auto& [endpoint, each] : with_.peers.all()) {
+    if (is_own_process(each)) with_.out.send(endpoint, hello{with_.options.endpoint, true});
+  }
+  with_.postponed.retry_early_ones(now);
+  if (!with_.recorder || latest <= saved_ + saved_step) return;
+  saved_ = latest;
+  with_.recorder->copied();  // only a checkpoint has the limit, which the next keeper and a restore need
+}
+
+}  // namespace hearsay::gossip
