@@ -26,6 +26,17 @@ struct shared_folder_test : temporary_folder {
   }
   std::unique_ptr<node> start() { return std::make_unique<node>(options()); }
   static auto visits(node& of) { return of.open<g_counter>("visits"); }
+  // A process can catch up with a new keeper before that has saved, and so sent, its announcement.
+  static std::string keeper_of(const node& process) {
+    std::string found;
+    REQUIRE(eventually([&] {
+      for (const auto& [id, member] : process.members()) {
+        if (!member.profile.endpoint.starts_with("out:")) found = member.profile.endpoint;
+      }
+      return !found.empty();
+    }));
+    return found;
+  }
 
   log_recorder log;
 };
@@ -104,9 +115,7 @@ TEST_CASE_METHOD(shared_folder_test, "a folder is one copy, however many nodes u
 
   auto there = here;
   there.shared_dir += "-2";
-  for (const auto& [id, member] : first.members()) {
-    if (!member.profile.endpoint.starts_with("out:")) there.seeds = {member.profile.endpoint};
-  }
+  there.seeds = {keeper_of(first)};
   node remote(there);
   CHECK(visits(remote).value() == 1);
   visits(remote).update(plus(1));
@@ -135,9 +144,7 @@ TEST_CASE_METHOD(shared_folder_test, "a job whose clock is far ahead does not ta
   here.secret = hearsay::key_pair().secret();
   node worker(here);
   hearsay::node_options of_job{.name = "fast", .log = log.sink(), .secret = here.secret};
-  for (const auto& [id, member] : worker.members()) {
-    if (!member.profile.endpoint.starts_with("out:")) of_job.seeds = {member.profile.endpoint};
-  }
+  of_job.seeds = {keeper_of(worker)};
   const auto put = [](node& at, const std::string& key) {
     at.open<strings>("map").update([&](auto& all, auto& me) { all.put(me, key, ""); });
   };
@@ -239,9 +246,7 @@ TEST_CASE_METHOD(shared_folder_test, "only nodes with the secret of the folder g
   visits(*first).update(plus(1));
   other.shared_dir.clear();
   other.name = "stranger";
-  for (const auto& [id, member] : first->members()) {
-    if (!member.profile.endpoint.starts_with("out:")) other.seeds = {member.profile.endpoint};
-  }
+  other.seeds = {keeper_of(*first)};
   REQUIRE(other.seeds.at(0).starts_with("tcp://127.0.0.1:"));
   node stranger(other);
   CHECK_FALSE(stranger.catch_up(300ms));
