@@ -345,6 +345,31 @@ TEST_CASE("the first node is not alone beside a member whose clock was ahead at 
   }
 }
 
+TEST_CASE("a job with a fast clock that has only read leaves later nodes without problems") {
+  site all(2);
+  all.options.log_bytes = 0;  // so new nodes copy the objects
+  for (const std::size_t each : {0U, 1U}) all.restart_with_data(each, all.options);
+  all[0].erase("sessions", all.now());
+  all.write(0, set, 0);
+  all.add(all.options);
+  all.crash(2);
+  all.clock_of(2).offset = two_hours;
+  all.restart_without_disk(2, all.options);
+  all.run_for(5s);
+  REQUIRE(all.leave(2));
+  all.run_for(2min);
+  const bool is_process = GENERATE(false, true);
+  const std::size_t late = is_process ? all.add_process(0) : (all.add(all.options), 3);
+  CAPTURE(is_process);
+  all.run_for(1min);
+  for (const auto& each : all[late].status(all.now()).problems) FAIL_CHECK(each.name << ": " << each.text);
+  if (!is_process) {
+    CHECK(all.flaw_of_export(late).empty());
+    all.crash(1);
+    CHECK(all.is_safe_to_stop(0));
+  }
+}
+
 TEST_CASE("the keeper of a folder without other machines drops its notes about ended entries") {
   site all(1);
   all.options.seeds.clear();

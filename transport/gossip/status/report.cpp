@@ -29,6 +29,14 @@ std::string version_of(const survey::record& known, const peer* remote) {
   return remote->takes_fragments == true ? "0.3" : "0.2";
 }
 
+// The list of members holds the announcements of a fast clock back, and a node that copies the list inherits
+// that as a gap. Nobody can mend this but by correcting the clock, which is a problem of its own until then.
+bool is_about_held_announcements(const diagnosis& found, const reported_parts& node) {
+  const bool is_inherited =
+      found.kind == problem_kind::object_incomplete && found.text == to_string(gap_cause::inherited);
+  return found.name == node.members_name && (is_inherited || found.kind == problem_kind::updates_set_aside);
+}
+
 /// Builds the list of members, and finds their problems.
 class member_report {
  public:
@@ -193,9 +201,7 @@ class member_report {
 engine_status status_of(const reported_parts& node, const membership::members& members, instant now) {
   engine_status all{.ready = node.catching_up.is_ready(now)};
   for (diagnosis& each : health_of(node, members, now)) {
-    // Nobody can mend these but by correcting the clock, which is a problem of its own until then.
-    if (each.kind != problem_kind::updates_set_aside || each.name != node.members_name)
-      all.add(std::move(each));
+    if (!is_about_held_announcements(each, node)) all.add(std::move(each));
   }
   member_report others(node, all, now);
   node.group ? others.add_members(members) : others.add_peers();
