@@ -234,15 +234,6 @@ TEST_CASE_METHOD(shared_folder_test, "a data_dir becomes a shared_dir and back, 
   CHECK(visits(after).value() == 2);
 }
 
-TEST_CASE_METHOD(shared_folder_test, "a data_dir that is shared for a while stays one voter") {
-  const hearsay::node_options single{.name = "alpha", .data_dir = path};
-  std::make_unique<node>(single)->sync();
-  start()->sync();
-  node after(single);
-  visits(after).update(plus(1));
-  CHECK(after.sync(node::majority, deadline).enough);
-}
-
 TEST_CASE_METHOD(shared_folder_test, "only nodes with the secret of the folder get in") {
   fs::create_directory(path);
   const auto first = start();

@@ -60,17 +60,7 @@ std::string resolved(const std::string& path) {
   return failed ? whole : found;
 }
 
-void save_options(const std::string& folder, const std::string& name, const std::string& others) try {
-  if (const auto file = locked_file::try_lock(folder + saved_options))
-    file->write(fmt::format("{}{}\n{}", name_option, name, others));
-} catch (const std::filesystem::filesystem_error&) {  // a full disk must not keep a node from starting
-}
-
 }  // namespace
-
-void save_member_name(const std::string& data_dir, const std::string& name) {
-  save_options(data_dir, name, {});
-}
 
 folder_options::folder_options(const node_options& given)
     : common_(without_shared_dir(given)),
@@ -117,11 +107,13 @@ node_options folder_options::for_keeper() const {
   return made;
 }
 
-void folder_options::save(const node_options& of_keeper) const {
-  std::string text = fmt::format("cluster {}\nlisten {}\n", of_keeper.cluster, of_keeper.listen);
+void folder_options::save(const node_options& of_keeper) const try {
+  std::string text = fmt::format("{}{}\ncluster {}\nlisten {}\n", name_option, of_keeper.name,
+                                 of_keeper.cluster, of_keeper.listen);
   if (!of_keeper.advertise.empty()) text += fmt::format("advertise {}\n", of_keeper.advertise);
   for (const std::string& each : of_keeper.seeds) text += fmt::format("seed {}\n", each);
-  save_options(path_, of_keeper.name, text);
+  if (const auto file = locked_file::try_lock(path_ + saved_options)) file->write(text);
+} catch (const std::filesystem::filesystem_error&) {  // a full disk must not keep the keeper from starting
 }
 
 node_options folder_options::for_mirror(const std::string& name, node_options given) const {

@@ -45,8 +45,4 @@ class folder_options {
   bool may_restore_ = false;
 };
 
-/// Notes the name of a member in its `data_dir`. Whoever uses that as a shared folder, for example a command
-/// of the program `hearsay`, is then the same member, and does not stay behind as one more dead voter.
-void save_member_name(const std::string& data_dir, const std::string& name);
-
 }  // namespace hearsay::transport

@@ -4,7 +4,6 @@
 
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/node/file_waits.hpp"
-#include "transport/node/folder/folder_options.hpp"
 #include "transport/node/roles/leave_facts.hpp"
 #include "transport/node/roles/node_role.hpp"
 #include "transport/system/phrases.hpp"
@@ -69,11 +68,7 @@ class cluster_member final : public node_role {
 }  // namespace
 
 std::unique_ptr<node_role> start_cluster_member(node_options options) {
-  const std::string folder = options.data_dir;
-  auto made = std::make_unique<cluster_member>(runner::start(std::move(options)));
-  if (const auto& members = made->core->options().members; members && !folder.empty())
-    save_member_name(folder, members->name);
-  return made;
+  return std::make_unique<cluster_member>(runner::start(std::move(options)));
 }
 
 }  // namespace hearsay::transport
