@@ -161,10 +161,12 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   const std::uint64_t wall = with_.identity.wall();
   if (!body.answer && (body.abilities & hello::asks_status) != 0) {
     // A gap in the list of members can last as long as some clock was ahead, and concerns no data.
-    const auto is_reserved = [](const auto& each) { return each.first.name.starts_with(reserved_names); };
+    const auto is_of_members = [](const auto& each) {
+      return each.first.name.starts_with(reserved_names) && each.first.name != key_list_name;
+    };
     answer.abilities = (with_.catching_up.is_ready(now) ? hello::is_ready : 0) |
                        (with_.durability.failure().empty() ? 0 : hello::cannot_save) |
-                       (std::ranges::all_of(with_.gaps.all(), is_reserved) ? 0 : hello::is_incomplete);
+                       (std::ranges::all_of(with_.gaps.all(), is_of_members) ? 0 : hello::is_incomplete);
     if (with_.holders.has_expired_early(now))
       answer.abilities |= hello::is_incomplete | hello::has_expired_early;
     if (with_.dead.withholds_from(from.id, now)) answer.abilities |= hello::is_incomplete;
