@@ -245,6 +245,25 @@ TEST_CASE("a folder shows the write of a process that has not yet followed their
   CHECK(all.read(all.add_process(0), map) == token_set{0});
 }
 
+TEST_CASE("a folder shows the write of a process that was stopped while their clock was set back") {
+  site all(1);
+  if (GENERATE(false, true)) all.read(0, map);
+  const std::size_t writer = all.add_process(0), reader = all.add_process(0);
+  all.read(reader, map);
+  all.run_for(10min);
+  for (const std::size_t each : {std::size_t{0}, reader}) all[each].self().time().correct(-two_hours);
+  all.run_for(5min);
+  all.write(writer, map, 0);
+  all[writer].self().time().correct(-two_hours);
+  REQUIRE(all.sync(writer, 1));
+  all.crash(writer);
+  all.run_for(100ms);
+  CHECK(all.read(reader, map) == token_set{0});
+  all.clock_of(0).offset = -two_hours;
+  all.restart_with_data(0, all.options);
+  CHECK(all.read(all.add_process(0), map) == token_set{0});
+}
+
 TEST_CASE("a new process shows what its keeper has accepted from a machine that goes on with the old time") {
   site all(2);
   all.read(0, map);

@@ -15,7 +15,8 @@ namespace hearsay::gossip {
 
 /// After the clock of a machine is set back, its shared folder has stamps in the future, and all processes
 /// have to go on showing them. They cannot just accept every stamp, since their keeper also passes on the
-/// updates that it holds back. So the keeper tells them up to which stamp it accepts.
+/// updates that it holds back. So the keeper tells them up to which stamp it accepts. They tell it the
+/// same, because one that was stopped follows the jump late, and may write with the old time before that.
 ///
 /// > A process of a folder accepts at least the stamps that its keeper has accepted.
 class folder_clock {
@@ -38,6 +39,8 @@ class folder_clock {
   void tick(instant now);
 
  private:
+  bool is_of_folder(const peer& remote) const;
+
   const needs with_;
   std::uint64_t told_ = 0, saved_ = 0;  // the latest accepted stamp at those times, in milliseconds
 };
