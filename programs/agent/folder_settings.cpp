@@ -18,7 +18,14 @@ bool is_closed(const std::filesystem::path& folder) { return std::filesystem::ex
 }  // namespace
 
 void require_folder(const std::filesystem::path& folder, bool fills) {
-  if (std::filesystem::exists(folder / "state.sqlite")) return;
+  if (std::filesystem::exists(folder / "state.sqlite")) {
+    if (std::filesystem::exists(folder / "keeper")) return;
+    // Without the name and the seeds of that node, the keeper would be a further voter, or found a cluster.
+    throw std::runtime_error(fmt::format(
+        "{0} is the data folder of a single node, and no process has shared it. Start that node, or "
+        "hearsay agent --data-dir {0} with its options, and run this command without --shared-dir",
+        folder.native()));
+  }
   struct stat found {};
   if (!fills || ::stat(folder.c_str(), &found) != 0)
     throw std::runtime_error(fmt::format("{} has no data of hearsay: check --shared-dir{}", folder.native(),

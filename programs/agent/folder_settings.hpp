@@ -9,7 +9,8 @@
 /// the other processes there. They throw `std::runtime_error`.
 namespace program {
 
-/// Refuses a folder without data. A command that `fills` it needs only the folder itself.
+/// Refuses a folder without data, and one that has only been a `data_dir`. A command that `fills` a folder
+/// accepts an empty one.
 void require_folder(const std::filesystem::path& folder, bool fills);
 /// Completes the settings of a command with those of the last keeper, and then with the environment.
 void complete_from_folder(hearsay::settings::node_settings& settings);

@@ -72,7 +72,8 @@ reply with_result(result what) {
 
 hearsay::files shared_files::open(const std::string& name) {
   if (!has_disk_)
-    throw std::invalid_argument("this agent has no disk, so it keeps no files: start it with --data-dir");
+    throw std::invalid_argument(
+        "this node has no data folder of its own, so it keeps no files: use an agent with --data-dir");
   return node_.open_files(name);
 }
 

@@ -221,6 +221,18 @@ def test_the_commands_need_no_agent_and_no_worker(start, tmp_path):
         assert subprocess.call([os.environ["AGENT"], "--shared-dir", tmp_path / "typo", *words]) == 1 and not (tmp_path / "typo").exists()
 
 
+def test_the_commands_refuse_the_folder_of_a_single_node_and_leave_it_new(tmp_path):
+    folder = tmp_path / "data"
+    options = dict(name="alpha", data_dir=folder, seeds=f"tcp://127.0.0.1:{free_port()}")
+    with hearsay.Node(**options) as node:
+        node.counter("visits").add(1)
+    for words in (["names"], ["export", tmp_path / "backup"]):
+        done = subprocess.run([os.environ["AGENT"], "--shared-dir", folder, *words], capture_output=True, text=True)
+        assert done.returncode == 1 and "--data-dir" in done.stderr
+    with hearsay.Node(**options) as node:
+        assert not node.catch_up(0.3)
+
+
 def test_a_command_takes_the_options_of_the_workers_and_shows_their_silent_seed(start, tmp_path):
     secret, listen, seed = hearsay.new_secret(), *(f"tcp://127.0.0.1:{free_port()}" for _ in range(2))
     web = start(secret=secret, listen=listen, seeds=seed, name="web", cluster="shop")
