@@ -52,6 +52,19 @@ void add_file_bytes(node_status& to, std::map<std::string, std::uint64_t> sizes)
   to.largest.resize(std::min(to.largest.size(), node_status::most_listed));
 }
 
+// A shared folder has files if it has been a `data_dir`. No process of it can ask for their copies.
+std::size_t files_left_in(const std::string& folder) try {
+  const transport::file_folder left(folder);
+  std::size_t count = 0;
+  for (const transport::name_hash& each : left.objects()) {
+    count += static_cast<std::size_t>(std::ranges::count(
+        left.list(each), transport::file_folder::state::whole, &transport::file_folder::stored::is));
+  }
+  return count;
+} catch (const std::filesystem::filesystem_error&) {  // what cannot be read may have files
+  return 1;
+}
+
 void add_storage_problems(node_status& to) {
   const auto tell = [&](gossip::problem_kind what, std::string text) {
     to.add({{gossip::problem::subject::storage, {}, std::move(text)}, what});
@@ -89,6 +102,8 @@ node_status node::status(time_limit patience) const {
     } catch (const std::filesystem::filesystem_error&) {  // the folder cannot be read
       all.files.only_here = all.files.here;
     }
+  } else if (role_->shared() != nullptr) {
+    all.files.here = all.files.only_here = files_left_in(role_->folder());
   }
   if (asks) {
     wait_for(end - std::min(end, transport::steady_now()), [&] {

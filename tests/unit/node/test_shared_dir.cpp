@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 #include <future>
+#include <sstream>
 #include <thread>
 
 #include <hearsay/crdt/lww_map.hpp>
@@ -232,6 +233,22 @@ TEST_CASE_METHOD(shared_folder_test, "a data_dir becomes a shared_dir and back, 
   }
   node after(single);
   CHECK(visits(after).value() == 2);
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a folder is not safe to stop while it has the files of a data_dir") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  const node other({.name = "other", .data_dir = path + "-2", .secret = here.secret});
+  here.name = "alpha";
+  here.seeds = {other.endpoint()};
+  {
+    node before({.name = here.name, .data_dir = path, .seeds = here.seeds, .secret = here.secret});
+    std::istringstream bytes("the only copy");
+    before.open_files("photos").put("cat", bytes);
+  }
+  const node shared(here);
+  REQUIRE(eventually([&] { return shared.status().objects_only_here == 0; }));
+  CHECK(shared.status().files.only_here == 1);
 }
 
 TEST_CASE_METHOD(shared_folder_test, "only nodes with the secret of the folder get in") {
