@@ -264,6 +264,18 @@ TEST_CASE("a folder shows the write of a process that was stopped while their cl
   CHECK(all.read(all.add_process(0), map) == token_set{0});
 }
 
+TEST_CASE("a process whose clock alone was ahead does not take its folder to the future") {
+  site all(2);
+  all.read(0, map);
+  const std::size_t job = all.add_process(0);
+  all[job].self().time().correct(two_hours);
+  all.write(job, map, 0);
+  all.run_for(1s);
+  all[job].self().time().correct(-two_hours);
+  all.run_for(5s);
+  CHECK(all.read(0, map).empty());
+}
+
 TEST_CASE("a new process shows what its keeper has accepted from a machine that goes on with the old time") {
   site all(2);
   all.read(0, map);

@@ -16,13 +16,13 @@ folder_clock::folder_clock(const needs& with) : with_(with) {
   if (role_rules(with_.options).has_keeper) with_.stamps.share_clock();
 }
 
-bool folder_clock::is_of_folder(const peer& remote) const {
-  return is_own_process(remote) || is_own_keeper(with_.options, &remote);
-}
+bool folder_clock::was_set_back() const { return with_.identity.time().is_future(with_.stamps.accepted()); }
 
 void folder_clock::on_hello(const peer& from, const hello& body, instant now) {
   if (is_own_process(from)) with_.stamps.share_clock();
-  if ((body.abilities & hello_bits::has_latest_stamp) != 0 && is_of_folder(from))
+  // Unless the clock of the keeper was set back, too, that process has had a wrong clock of its own.
+  const bool is_believed = is_own_keeper(with_.options, &from) || (is_own_process(from) && was_set_back());
+  if ((body.abilities & hello_bits::has_latest_stamp) != 0 && is_believed)
     with_.stamps.accept(timestamp::from_milliseconds(body.asked_at));
   tick(now);
 }
@@ -31,10 +31,11 @@ void folder_clock::tick(instant now) {
   if (!with_.stamps.shares_clock()) return;
   with_.stamps.read_clock();
   const std::uint64_t latest = with_.stamps.accepted().milliseconds();
-  if (latest <= told_ + told_step || !with_.identity.time().is_future(with_.stamps.accepted())) return;
+  if (latest <= told_ + told_step || !was_set_back()) return;
   with_.out.set_latest_stamp(told_ = latest);
   for (const auto& [endpoint, each] : with_.peers.all()) {
-    if (is_of_folder(each)) with_.out.send(endpoint, hello{with_.options.endpoint, true});
+    if (is_own_process(each) || is_own_keeper(with_.options, &each))
+      with_.out.send(endpoint, hello{with_.options.endpoint, true});
   }
   with_.postponed.retry_early_ones(now);
   if (!with_.recorder || latest <= saved_ + saved_step) return;

@@ -39,7 +39,7 @@ class folder_clock {
   void tick(instant now);
 
  private:
-  bool is_of_folder(const peer& remote) const;
+  bool was_set_back() const;
 
   const needs with_;
   std::uint64_t told_ = 0, saved_ = 0;  // the latest accepted stamp at those times, in milliseconds
