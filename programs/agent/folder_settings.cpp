@@ -13,18 +13,21 @@
 namespace program {
 namespace {
 
+constexpr const char* saved_options = "keeper.options";
+
 bool is_closed(const std::filesystem::path& folder) { return std::filesystem::exists(folder / "closed"); }
 
 }  // namespace
 
 void require_folder(const std::filesystem::path& folder, bool fills) {
   if (std::filesystem::exists(folder / "state.sqlite")) {
-    if (std::filesystem::exists(folder / "keeper")) return;
-    // Without the name and the seeds of that node, the keeper would be a further voter, or found a cluster.
-    throw std::runtime_error(fmt::format(
-        "{0} is the data folder of a single node, and no process has shared it. Start that node, or "
-        "hearsay agent --data-dir {0} with its options, and run this command without --shared-dir",
-        folder.native()));
+    if (std::ifstream(folder / saved_options).peek() != std::ifstream::traits_type::eof()) return;
+    // Without the name and the seeds of the folder, the keeper would be a further voter, or found a cluster.
+    throw std::runtime_error(
+        fmt::format("{0} lacks the options of a keeper. If it is the data folder of a single node, start "
+                    "that node or hearsay agent --data-dir {0}, and run this command without --shared-dir. "
+                    "Otherwise let a process of version 0.5 or later keep the folder first",
+                    folder.native()));
   }
   struct stat found {};
   if (!fills || ::stat(folder.c_str(), &found) != 0)
@@ -38,7 +41,7 @@ void require_folder(const std::filesystem::path& folder, bool fills) {
 void complete_from_folder(hearsay::settings::node_settings& settings) {
   const std::filesystem::path folder = settings.node.shared_dir;
   const std::set<std::string> known{"name", "cluster", "listen", "advertise", "seed"};
-  std::ifstream saved(folder / "keeper.options");
+  std::ifstream saved(folder / saved_options);
   for (std::string name, value; std::getline(saved, name, ' ') && std::getline(saved, value);) {
     if (known.contains(name)) settings.set(name, value);
   }

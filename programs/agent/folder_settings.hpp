@@ -9,7 +9,7 @@
 /// the other processes there. They throw `std::runtime_error`.
 namespace program {
 
-/// Refuses a folder without data, and one that has only been a `data_dir`. A command that `fills` a folder
+/// Refuses a folder without data, and one without the options of a keeper. A command that `fills` a folder
 /// accepts an empty one.
 void require_folder(const std::filesystem::path& folder, bool fills);
 /// Completes the settings of a command with those of the last keeper, and then with the environment.

@@ -226,6 +226,8 @@ def test_the_commands_refuse_the_folder_of_a_single_node_and_leave_it_new(tmp_pa
     options = dict(name="alpha", data_dir=folder, seeds=f"tcp://127.0.0.1:{free_port()}")
     with hearsay.Node(**options) as node:
         node.counter("visits").add(1)
+        with pytest.raises(Exception, match="another process uses the folder"):
+            hearsay.Node(shared_dir=folder)  # this leaves the file `keeper`
     for words in (["names"], ["export", tmp_path / "backup"]):
         done = subprocess.run([os.environ["AGENT"], "--shared-dir", folder, *words], capture_output=True, text=True)
         assert done.returncode == 1 and "--data-dir" in done.stderr
@@ -233,10 +235,14 @@ def test_the_commands_refuse_the_folder_of_a_single_node_and_leave_it_new(tmp_pa
         assert not node.catch_up(0.3)
 
 
-def test_a_command_takes_the_options_of_the_workers_and_shows_their_silent_seed(start, tmp_path):
+@pytest.mark.parametrize("is_removed", [False, True])
+def test_a_command_takes_the_options_of_the_workers_and_shows_their_silent_seed(start, tmp_path, is_removed):
     secret, listen, seed = hearsay.new_secret(), *(f"tcp://127.0.0.1:{free_port()}" for _ in range(2))
     web = start(secret=secret, listen=listen, seeds=seed, name="web", cluster="shop")
     until(lambda: seed in web("str(cache.node.health())"))
+    if is_removed:
+        os.rename(tmp_path / "cache", tmp_path / "removed")
+        until(lambda: web("cache.set('price', 1), cache.node.sync()") == (None, None) and (tmp_path / "cache/keeper").exists())
     web.end()
     members = command(tmp_path / "cache", "members", env={**os.environ, "HEARSAY_SECRET": secret})
     assert [listen in each for each in members.splitlines() if "tcp:" in each] == [True]

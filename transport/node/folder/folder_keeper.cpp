@@ -47,6 +47,9 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   if (running_ && !lock_->is_in_place()) {           // the folder was removed, and may be back
     if (auto again = locked_file::try_lock(note_)) {
       lock_ = std::move(again);
+      node_options present = options_;
+      present.name = running_->options().members->name;
+      folder_.save(present);
       recovers_until_ = steady_now() + std::chrono::seconds(2);
     } else {
       end();  // the mirrors have the data, and pass it on to the keeper that has been faster
@@ -67,6 +70,7 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   options.log_info = [&out](std::string_view line) { out.inform(std::string(line)); };
   options.gossip.make_object = std::bind_front(&folder_keeper::make_object, this);
   const bool is_new = !std::filesystem::exists(note_.parent_path() / database::file_name);
+  if (is_new) folder_.save(options);  // after a kill, the commands would refuse a database without them
   running_ = runner::start(options, folder_.has_own_secret());
   folder_.save(options);
   lock_ = std::move(lock);
