@@ -234,7 +234,7 @@ void node::catch_up(time_limit quiet, completion<bool> done) const {
 void node::add_peer(const std::string& endpoint) { role_->add_peer(endpoint); }
 void node::set_online(bool online) { role_->set_online(online); }
 bool node::online() const { return core_->online(); }
-void node::set_trusted(std::set<public_key> keys) { core_->set_trusted(std::move(keys)); }
+void node::set_trusted(std::set<public_key> keys) { role_->set_trusted(std::move(keys)); }
 shared<key_list> node::keys() const { return shared<key_list>(core_, core_->keys()); }
 bool node::wait_for(time_limit timeout, const std::function<bool()>& holds) const {
   return core_->mail().wait_for(timeout, holds);

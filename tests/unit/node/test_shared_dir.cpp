@@ -2,6 +2,7 @@
 #include <filesystem>
 #include <fstream>
 #include <future>
+#include <iterator>
 #include <sstream>
 #include <thread>
 
@@ -249,6 +250,79 @@ TEST_CASE_METHOD(shared_folder_test, "a folder is not safe to stop while it has 
   const node shared(here);
   REQUIRE(eventually([&] { return shared.status().objects_only_here == 0; }));
   CHECK(shared.status().files.only_here == 1);
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a peer that a process adds is not taken for the keeper") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  const node first(here);
+  node second(here);
+  node other({.name = "other", .data_dir = path + "-2", .secret = here.secret});
+  second.add_peer(other.endpoint());
+  visits(second).update(plus(1));
+  REQUIRE(second.sync(node::majority, deadline).enough);
+  CHECK(visits(other).value() == 1);
+  CHECK(eventually([&] { return second.status().objects_only_here == 0; }));
+}
+
+TEST_CASE_METHOD(shared_folder_test, "the next keeper dials a peer that an ended process has added") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  node other({.name = "other", .data_dir = path + "-2", .secret = here.secret});
+  other.set_online(false);
+  auto first = std::make_unique<node>(here);
+  node second(here);
+  node(here).add_peer(other.endpoint());
+  visits(second).update(plus(1));
+  CHECK_FALSE(second.sync(node::majority, 500ms).enough);  // the folder alone is no cluster now
+  first.reset();
+  const auto is_seed = [](const auto& each) { return each.name == "seed"; };
+  CHECK(eventually([&] { return std::ranges::any_of(second.health(), is_seed); }));
+  other.set_online(true);
+  CHECK(eventually([&] { return visits(other).value() == 1; }));
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a process adds only peers that could be seeds, and trusts no keys") {
+  CHECK_THROWS_WITH(start()->add_peer("tcp://127.0.0.1:1"), Catch::Contains("needs node_options::secret"));
+  auto here = options();
+  here.shared_dir = path + "-2";
+  here.secret = hearsay::key_pair().secret();
+  node process(here);
+  CHECK_THROWS_AS(process.add_peer("nowhere"), std::invalid_argument);
+  CHECK_THROWS_AS(process.set_trusted({}), std::logic_error);
+  const auto at = [](int host) { return fmt::format("tcp://127.0.{}.{}:1", host / 200, 1 + host % 200); };
+  for (int i = 0; i < 258; ++i) process.add_peer(at(i));
+  std::ifstream file(here.shared_dir + "/keeper.seeds");
+  const std::vector<std::string> kept(std::istream_iterator<std::string>(file), {});
+  REQUIRE(kept.size() == 256);
+  CHECK(kept.front() == at(2));
+  CHECK(kept.back() == at(257));
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a folder keeps an added peer until its last process has ended") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  node other({.name = "other", .data_dir = path + "-2", .secret = here.secret});
+  SECTION("which delivers its last update") {
+    {
+      node job(here);
+      job.add_peer(other.endpoint());
+      visits(job).update(plus(1));
+    }
+    CHECK(eventually([&] { return visits(other).value() == 1; }));
+  }
+  SECTION("also if it is removed") {
+    other.set_online(false);
+    {
+      node job(here);
+      job.add_peer(other.endpoint());
+      REQUIRE(eventually([&] { return !job.health().empty(); }));
+      for (std::error_code busy; fs::exists(path);) fs::remove_all(path, busy);
+      job.sync();
+      CHECK_FALSE(job.sync(node::majority, 500ms).enough);
+    }
+    CHECK(node(here).sync(node::majority, deadline).enough);
+  }
 }
 
 TEST_CASE_METHOD(shared_folder_test, "only nodes with the secret of the folder get in") {

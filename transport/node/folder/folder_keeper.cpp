@@ -51,20 +51,25 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
       present.name = running_->options().members->name;
       folder_.save(present);
       recovers_until_ = steady_now() + std::chrono::seconds(2);
+      for (const std::string& each : taken_) added_.add(each);
     } else {
       end();  // the mirrors have the data, and pass it on to the keeper that has been faster
     }
   }
   if (running_ && !listens_at_.empty() && !std::filesystem::is_socket(socket_.file())) listen_in_folder();
-  if (running_) follow_clock_back(*running_);
-  if (running_) return;
+  if (running_) {
+    follow_clock_back(*running_);
+    return take_added_seeds();
+  }
   // Processes that start together enter the roster only after one of them has the lock.
   const bool takes_over = !options_.seeds.empty() && is_in_use();
+  const bool has_old_seeds = !added_.empty() && !is_in_use();
   std::unique_ptr<suspension_delay> delay;  // after a failure, it has to outlive the lock
   auto lock = locked_file::try_lock(note_);
   if (!lock) return;
   delay = std::make_unique<suspension_delay>();
   lock->write(no_note);
+  if (has_old_seeds) added_.clear();  // as any node forgets them when it ends
   node_options options = folder_.for_keeper();
   options.log = [&out](std::string_view line) { out.log().write(line); };
   options.log_info = [&out](std::string_view line) { out.inform(std::string(line)); };
@@ -76,6 +81,7 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   lock_ = std::move(lock);
   delay_ = std::move(delay);
   trusted_.clear();
+  taken_.clear();
   listen_in_folder();
   if (is_new || !takes_over) await_seeds(is_new);
 }
@@ -99,9 +105,19 @@ void folder_keeper::await_seeds(bool is_new) {
                                             options_.data_dir, is_new ? "empty" : "with what it had"));
 }
 
+void folder_keeper::take_added_seeds() {
+  for (const std::string& each : added_.all()) {
+    try {
+      if (taken_.insert(each).second) running_->add_peer(each);
+    } catch (const std::exception& error) {  // the processes together can exceed a limit
+      running_->out().log().write(error.what());
+    }
+  }
+}
+
 // Only the keeper dials the seeds, but the operator asks some process.
 void folder_keeper::look_at_seeds() {
-  if (!folder_.has_seeds() || steady_now() < next_look_) return;
+  if ((!folder_.has_seeds() && taken_.empty()) || steady_now() < next_look_) return;
   next_look_ = steady_now() + std::chrono::seconds(1);
   running_->run([this](gossip::engine& engine) {
     const auto all = engine.status(steady_now()).problems;
@@ -134,6 +150,7 @@ void folder_keeper::trust(const std::set<public_key>& keys) {
 
 void folder_keeper::stop() noexcept {
   const std::lock_guard alone(mutex_);
+  if (running_) take_added_seeds();  // the last updates of a short job are for them, too
   end();
 }
 

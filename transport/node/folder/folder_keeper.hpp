@@ -12,6 +12,7 @@
 
 #include <hearsay/node/options.hpp>
 
+#include "transport/node/folder/added_seeds.hpp"
 #include "transport/node/folder/folder_options.hpp"
 #include "transport/node/folder/folder_socket.hpp"
 #include "transport/node/runner.hpp"
@@ -73,12 +74,14 @@ class folder_keeper {
                                               const wire::limits& most);
   void await_seeds(bool is_new);
   void listen_in_folder();
+  void take_added_seeds();  // requires `mutex_`
   void look_at_seeds();
   void end();  // requires `mutex_`
 
   const folder_options& folder_;
   const node_options options_;
   const std::filesystem::path note_;
+  const added_seeds added_{options_.data_dir};
   const folder_socket socket_;
   const std::shared_ptr<void> only_here_;  // no child process keeps that socket
 
@@ -90,6 +93,7 @@ class folder_keeper {
   std::optional<locked_file> lock_;
   gossip::instant recovers_until_{0};  // the disk needs a moment to find that the folder is back
   std::string listens_at_;             // see `keeper_note::socket`
+  std::set<std::string> taken_;        // the added seeds that the running keeper has got
   std::string silent_seed_;
   gossip::instant next_look_{0};
   std::shared_ptr<runner> running_;

@@ -107,6 +107,13 @@ node_options folder_options::for_keeper() const {
   return made;
 }
 
+std::string folder_options::checked_seed(const std::string& seed) const {
+  node_options with_seed = common_;
+  with_seed.seeds = {seed};
+  if (own_secret_) with_seed.secret.clear();
+  return checked_options(without_shared_dir(std::move(with_seed))).seeds.front();
+}
+
 void folder_options::save(const node_options& of_keeper) const try {
   std::string text = fmt::format("{}{}\ncluster {}\nlisten {}\n", name_option, of_keeper.name,
                                  of_keeper.cluster, of_keeper.listen);

@@ -115,6 +115,7 @@ bool shared_folder::follow() {
     dial(*mirror_, *note);
   }
   socket_.address();  // the folder may be a new one
+  if (in_use_ && !added_.empty()) had_added_ = true;
   followed_.answered = followed_.answered || (note && has_heard_since(followed_.since));
   const bool listed = is_in_reach();
   if (!listed) roster_.leave();
@@ -127,6 +128,11 @@ bool shared_folder::follow() {
                     note->process, options_.path()));
   }
   return listed;
+}
+
+void shared_folder::add_seed(const std::string& seed) {
+  added_.add(options_.checked_seed(seed));
+  had_added_ = true;
 }
 
 void shared_folder::dial(runner& from, const keeper_note& keeper) const {

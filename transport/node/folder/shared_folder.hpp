@@ -12,6 +12,7 @@
 
 #include <hearsay/node/options.hpp>
 
+#include "transport/node/folder/added_seeds.hpp"
 #include "transport/node/folder/folder_keeper.hpp"
 #include "transport/node/folder/folder_lease.hpp"
 #include "transport/node/folder/folder_options.hpp"
@@ -42,7 +43,9 @@ class shared_folder {
 
   const std::shared_ptr<runner>& mirror() const { return mirror_; }
   /// True if the keeper looks for nodes on other machines.
-  bool has_seeds() const { return options_.has_seeds(); }
+  bool has_seeds() const { return options_.has_seeds() || had_added_ || !added_.empty(); }
+  /// See `node::add_peer`. The keeper gets the seed when its process next looks at the folder.
+  void add_seed(const std::string& seed);
   /// Waits until an object that the program opens is complete.
   void prepare(const gossip::object& opened, open_objects::maker* make);
   /// Why updates cannot be saved at the moment, or empty.
@@ -95,6 +98,8 @@ class shared_folder {
   const folder_options options_;
   folder_keeper keeper_;
   folder_roster roster_;
+  const added_seeds added_{path()};
+  std::atomic<bool> had_added_ = false;  // the file of those seeds goes if somebody removes the folder
   folder_lease lease_;
   const folder_socket socket_{path()};
   std::shared_ptr<runner> mirror_;

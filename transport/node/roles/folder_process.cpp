@@ -31,6 +31,16 @@ class folder_process final : public node_role {
   void prepare(const gossip::object& opened, open_objects::maker* make) override {
     folder_->prepare(opened, make);
   }
+  // The process itself would take that peer for its keeper.
+  void add_peer(const std::string& endpoint) override {
+    folder_->restore();
+    folder_->add_seed(endpoint);
+  }
+  void set_trusted(std::set<public_key>) override {
+    throw detail::worded<std::logic_error>(phrase::about_call("set_trusted") + "a node with " +
+                                           phrase::option("shared_dir") + " trusts those that know its " +
+                                           phrase::option("secret") + "; change that instead");
+  }
   void set_online(bool online) override {
     if (!online)
       throw detail::worded<std::logic_error>(phrase::about_call("set_online") + "a node with " +

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -35,6 +36,7 @@ class node_role {
   /// Returns when the program may use an object that it opens.
   virtual void prepare(const gossip::object&, open_objects::maker*) {}
   virtual void add_peer(const std::string& endpoint) { core->add_peer(endpoint); }
+  virtual void set_trusted(std::set<public_key> keys) { core->set_trusted(std::move(keys)); }
   virtual void set_online(bool online) { core->set_online(online); }
 
   /// True if the updates go to a folder. `saved` and `save` require that.
