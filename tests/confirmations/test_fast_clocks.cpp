@@ -264,10 +264,26 @@ TEST_CASE("a folder shows the write of a process that was stopped while their cl
   CHECK(all.read(all.add_process(0), map) == token_set{0});
 }
 
+TEST_CASE("a keeper that starts after the clock was set back shows what a process has written before") {
+  site all(1);
+  all.read(0, map);
+  const std::size_t writer = all.add_process(0);
+  all.crash(0);
+  all.run_for(10min);
+  all.write(writer, map, 0);
+  all[writer].self().time().correct(-two_hours / 100);
+  all.run_for(1s);
+  all.clock_of(0).offset = -two_hours / 100;
+  all.restart_with_data(0, all.options);
+  REQUIRE(all.sync(writer, 1));
+  CHECK(all.read(all.add_process(0), map) == token_set{0});
+}
+
 TEST_CASE("a process whose clock alone was ahead does not take its folder to the future") {
   site all(2);
   all.read(0, map);
   const std::size_t job = all.add_process(0);
+  all.run_for(5s);  // a new keeper believes it
   all[job].self().time().correct(two_hours);
   all.write(job, map, 0);
   all.run_for(1s);

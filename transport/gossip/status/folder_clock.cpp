@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/status/folder_clock.hpp"
 
+#include <algorithm>
+#include <chrono>
+
 #include "transport/gossip/peers/own_keeper.hpp"
 
 namespace hearsay::gossip {
@@ -9,6 +12,8 @@ namespace {
 // In milliseconds. The limit keeps rising while another machine goes on with the old time.
 constexpr std::uint64_t told_step = 500;  // a node accepts twice as much beyond its limit
 constexpr std::uint64_t saved_step = 30'000;
+
+constexpr duration new_for = std::chrono::seconds(5);  // the running processes reach a keeper in that time
 
 }  // namespace
 
@@ -19,9 +24,14 @@ folder_clock::folder_clock(const needs& with) : with_(with) {
 bool folder_clock::was_set_back() const { return with_.identity.time().is_future(with_.stamps.accepted()); }
 
 void folder_clock::on_hello(const peer& from, const hello& body, instant now) {
-  if (is_own_process(from)) with_.stamps.share_clock();
-  // Unless the clock of the keeper was set back, too, that process has had a wrong clock of its own.
-  const bool is_believed = is_own_keeper(with_.options, &from) || (is_own_process(from) && was_set_back());
+  if (is_own_process(from)) {
+    with_.stamps.share_clock();
+    first_process_ = std::min(first_process_, now);
+  }
+  // Unless the clock of the keeper was set back, too, that process has had a wrong clock of its own. But
+  // a new keeper cannot have noticed a jump from before its start.
+  const bool is_believed = is_own_keeper(with_.options, &from) ||
+                           (is_own_process(from) && (was_set_back() || now < first_process_ + new_for));
   if ((body.abilities & hello_bits::has_latest_stamp) != 0 && is_believed)
     with_.stamps.accept(timestamp::from_milliseconds(body.asked_at));
   tick(now);

@@ -42,7 +42,8 @@ class folder_clock {
   bool was_set_back() const;
 
   const needs with_;
-  std::uint64_t told_ = 0, saved_ = 0;  // the latest accepted stamp at those times, in milliseconds
+  std::uint64_t told_ = 0, saved_ = 0;      // the latest accepted stamp at those times, in milliseconds
+  instant first_process_ = instant::max();  // when it has said hello to this keeper
 };
 
 }  // namespace hearsay::gossip
