@@ -325,6 +325,19 @@ TEST_CASE_METHOD(shared_folder_test, "a folder keeps an added peer until its las
   }
 }
 
+TEST_CASE_METHOD(shared_folder_test, "a keeper saves its options as soon as it can") {
+  fs::create_directories(path + "/keeper.options");  // fails the write, as a full disk would
+  auto named = options();
+  named.name = "alpha";
+  const node process(named);
+  fs::remove(path + "/keeper.options");
+  CHECK(eventually([&] {
+    std::string line;
+    std::getline(std::ifstream(path + "/keeper.options"), line);
+    return line == "name alpha";
+  }));
+}
+
 TEST_CASE_METHOD(shared_folder_test, "only nodes with the secret of the folder get in") {
   fs::create_directory(path);
   const auto first = start();

@@ -47,9 +47,7 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   if (running_ && !lock_->is_in_place()) {           // the folder was removed, and may be back
     if (auto again = locked_file::try_lock(note_)) {
       lock_ = std::move(again);
-      node_options present = options_;
-      present.name = running_->options().members->name;
-      folder_.save(present);
+      has_saved_options_ = false;
       recovers_until_ = steady_now() + std::chrono::seconds(2);
       for (const std::string& each : taken_) added_.add(each);
     } else {
@@ -59,6 +57,7 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   if (running_ && !listens_at_.empty() && !std::filesystem::is_socket(socket_.file())) listen_in_folder();
   if (running_) {
     follow_clock_back(*running_);
+    if (!has_saved_options_) save_options();
     return take_added_seeds();
   }
   // Processes that start together enter the roster only after one of them has the lock.
@@ -77,7 +76,7 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   const bool is_new = !std::filesystem::exists(note_.parent_path() / database::file_name);
   if (is_new) folder_.save(options);  // after a kill, the commands would refuse a database without them
   running_ = runner::start(options, folder_.has_own_secret());
-  folder_.save(options);
+  save_options();
   lock_ = std::move(lock);
   delay_ = std::move(delay);
   trusted_.clear();
@@ -103,6 +102,12 @@ void folder_keeper::await_seeds(bool is_new) {
   if (has_seeds && !running_->catch_up(2s, 1min))
     running_->out().log().write(fmt::format("no seed has sent its data, so the folder {} begins {}",
                                             options_.data_dir, is_new ? "empty" : "with what it had"));
+}
+
+void folder_keeper::save_options() {
+  node_options present = options_;
+  present.name = running_->options().members->name;
+  has_saved_options_ = folder_.save(present);
 }
 
 void folder_keeper::take_added_seeds() {

@@ -74,6 +74,7 @@ class folder_keeper {
                                               const wire::limits& most);
   void await_seeds(bool is_new);
   void listen_in_folder();
+  void save_options();      // requires `mutex_`
   void take_added_seeds();  // requires `mutex_`
   void look_at_seeds();
   void end();  // requires `mutex_`
@@ -94,6 +95,7 @@ class folder_keeper {
   gossip::instant recovers_until_{0};  // the disk needs a moment to find that the folder is back
   std::string listens_at_;             // see `keeper_note::socket`
   std::set<std::string> taken_;        // the added seeds that the running keeper has got
+  bool has_saved_options_ = false;
   std::string silent_seed_;
   gossip::instant next_look_{0};
   std::shared_ptr<runner> running_;

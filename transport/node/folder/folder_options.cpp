@@ -114,13 +114,16 @@ std::string folder_options::checked_seed(const std::string& seed) const {
   return checked_options(without_shared_dir(std::move(with_seed))).seeds.front();
 }
 
-void folder_options::save(const node_options& of_keeper) const try {
+bool folder_options::save(const node_options& of_keeper) const try {
   std::string text = fmt::format("{}{}\ncluster {}\nlisten {}\n", name_option, of_keeper.name,
                                  of_keeper.cluster, of_keeper.listen);
   if (!of_keeper.advertise.empty()) text += fmt::format("advertise {}\n", of_keeper.advertise);
   for (const std::string& each : of_keeper.seeds) text += fmt::format("seed {}\n", each);
-  if (const auto file = locked_file::try_lock(path_ + saved_options)) file->write(text);
+  const auto file = locked_file::try_lock(path_ + saved_options);
+  if (file) file->write(text);
+  return file.has_value();
 } catch (const std::filesystem::filesystem_error&) {  // a full disk must not keep the keeper from starting
+  return false;
 }
 
 node_options folder_options::for_mirror(const std::string& name, node_options given) const {

@@ -30,7 +30,8 @@ class folder_options {
   /// Returns a further seed as the keeper takes it. Throws `option_error` if the options could not have it.
   std::string checked_seed(const std::string& seed) const;
   /// Notes them in the folder, for the next keeper and for the commands of the program `hearsay`.
-  void save(const node_options& of_keeper) const;
+  /// Returns false if that fails.
+  bool save(const node_options& of_keeper) const;
   /// Takes only the callbacks from `given`.
   node_options for_mirror(const std::string& name, node_options given) const;
 
