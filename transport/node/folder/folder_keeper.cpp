@@ -10,6 +10,7 @@
 #include <sstream>
 #include <utility>
 
+#include "transport/gossip/peers/own_keeper.hpp"
 #include "transport/node/checked_options.hpp"
 #include "transport/zmq/endpoint.hpp"
 
@@ -19,6 +20,7 @@ namespace {
 constexpr const char* note_name = "keeper";
 // Not empty, so that the file keeps its block. The next keeper may find the disk full.
 constexpr std::string_view no_note = "\n";
+constexpr gossip::duration seed_patience = std::chrono::seconds(2);  // for one that is silent
 
 }  // namespace
 
@@ -99,7 +101,7 @@ void folder_keeper::await_seeds(bool is_new) {
   bool has_seeds = false;
   running_->run(
       [&](const gossip::engine&) { has_seeds = running_->seeds().has_other_than(running_->endpoint()); });
-  if (has_seeds && !running_->catch_up(2s, 1min))
+  if (has_seeds && !running_->catch_up(seed_patience, 1min))
     running_->out().log().write(fmt::format("no seed has sent its data, so the folder {} begins {}",
                                             options_.data_dir, is_new ? "empty" : "with what it had"));
 }
@@ -113,11 +115,27 @@ void folder_keeper::save_options() {
 void folder_keeper::take_added_seeds() {
   for (const std::string& each : added_.all()) {
     try {
-      if (taken_.insert(each).second) running_->add_peer(each);
+      if (!taken_.insert(each).second) continue;
+      running_->add_peer(each);
+      taken_at_ = steady_now();
     } catch (const std::exception& error) {  // the processes together can exceed a limit
       running_->out().log().write(error.what());
     }
   }
+}
+
+// A keeper that ends delivers its last updates only to the peers that it has met.
+void folder_keeper::await_added_seeds() {
+  take_added_seeds();
+  const gossip::duration left = taken_at_ + seed_patience - steady_now();
+  if (taken_.empty() || left <= gossip::duration::zero()) return;
+  running_->mail().wait_for(left, [this] {
+    bool has_met = false;
+    running_->run([&](const gossip::engine& engine) {
+      has_met = engine.peers().latest(std::not_fn(gossip::is_own_process)) != nullptr;
+    });
+    return has_met;
+  });
 }
 
 // Only the keeper dials the seeds, but the operator asks some process.
@@ -155,7 +173,7 @@ void folder_keeper::trust(const std::set<public_key>& keys) {
 
 void folder_keeper::stop() noexcept {
   const std::lock_guard alone(mutex_);
-  if (running_) take_added_seeds();  // the last updates of a short job are for them, too
+  if (running_) await_added_seeds();
   end();
 }
 

@@ -74,8 +74,9 @@ class folder_keeper {
                                               const wire::limits& most);
   void await_seeds(bool is_new);
   void listen_in_folder();
-  void save_options();      // requires `mutex_`
-  void take_added_seeds();  // requires `mutex_`
+  void save_options();       // requires `mutex_`
+  void take_added_seeds();   // requires `mutex_`
+  void await_added_seeds();  // requires `mutex_`
   void look_at_seeds();
   void end();  // requires `mutex_`
 
@@ -95,6 +96,7 @@ class folder_keeper {
   gossip::instant recovers_until_{0};  // the disk needs a moment to find that the folder is back
   std::string listens_at_;             // see `keeper_note::socket`
   std::set<std::string> taken_;        // the added seeds that the running keeper has got
+  gossip::instant taken_at_{0};        // the last of them
   bool has_saved_options_ = false;
   std::string silent_seed_;
   gossip::instant next_look_{0};
