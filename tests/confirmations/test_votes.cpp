@@ -176,6 +176,25 @@ TEST_CASE("programs see neither a tag nor an event when a job abstains") {
         0);
 }
 
+TEST_CASE("the worker of a job is a copy only beside a member that outlives the job") {
+  with_jobs all(2);
+  const std::size_t job = all.add_job(), worker = all.size();
+  gossip::options of_worker = all.options;
+  of_worker.seeds = {members::name(job)};
+  all.add(gossip::options());
+  all.set_behind_nat(worker);
+  all.restart_without_disk(worker, of_worker);
+  all.run_for(1s);
+  all.write(job, set, 0);
+  CHECK(all.sync(job, 4));
+  all.crash(0), all.crash(1);
+  all.write(job, set, 1);
+  CHECK_FALSE(all.sync(job, 2));
+  CHECK(all.read(worker, set) == token_set{0, 1});
+  all.restart_with_data(0, all.options);
+  CHECK(all.sync(job, 3));
+}
+
 TEST_CASE("one laptop with a folder is not the only voter among nodes without disks") {
   with_jobs all(0);
   const bool searches = GENERATE(false, true);

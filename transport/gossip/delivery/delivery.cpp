@@ -175,9 +175,10 @@ sync_facts delivery::facts_of_sync(const sync_terms& terms, const mark* own) con
         known.voters - std::min<std::size_t>(known.voters, known.said.told ? 0 : listed.abstaining);
     // A new node knows only some members.
     if (vote && (blind || !with_.joining.done())) is.voters = std::max(is.voters, voters);
+    const bool is_leaf = !blind && each->is_leaf();
     is.others.push_back({who, blind ? with_.peers.find(who)->endpoint : each->profile.name,
-                         with_.holders.holds(who, *own), (!blind && each->is_leaf()) || is_transient(who),
-                         known.leaving == true, voters});
+                         with_.holders.holds(who, *own), is_leaf || is_transient(who), known.leaving == true,
+                         voters, is_leaf && known.said.abstains && with_.standings.own().abstains});
   }
   return is;
 }

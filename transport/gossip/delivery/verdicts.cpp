@@ -15,8 +15,12 @@ sync_verdict count_holders(const sync_facts& is, std::size_t voters) {
   copy_count& count = verdict.count;
   count.own = is.saved && is.stays && !(vote && is.abstains) ? 1 : 0;
   std::set<std::string_view> names;  // a member that has restarted has two ids for a moment, but one disk
+  // Or a job would take its own workers for the copies that outlive it.
+  const bool counts_workers = std::ranges::any_of(is.others, [](const sync_facts::other& each) {
+    return each.holds && !each.leaving && !each.is_worker;
+  });
   for (const sync_facts::other& each : is.others) {
-    if (each.leaving || (vote && each.abstains)) continue;
+    if (each.leaving || (vote && each.abstains) || (each.is_worker && !counts_workers)) continue;
     if (!each.holds) {
       verdict.lacking.push_back(each.id);
     } else if (vote && each.voters >= 2 * count.wanted) {

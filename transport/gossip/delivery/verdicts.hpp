@@ -22,6 +22,7 @@ struct sync_facts {
     bool abstains = false;  ///< it counts in no majority
     bool leaving = false;
     std::size_t voters = 0;  ///< its own count of the voters
+    bool is_worker = false;  ///< it may be a child process of this job, and end with it
   };
   std::size_t copies = copy_count::majority;  ///< what the caller has asked for
   std::size_t voters = 0;
