@@ -223,6 +223,8 @@ class import_run {
     if (role_.stores() && detail::lock_count::held == 0) role_.save();
   }
 
+  void warn(const std::string& text) const { plan_.warn ? plan_.warn(text) : here_.out().log().write(text); }
+
   void apply(backup_objects& found) {
     const auto in_turn = [&](const auto& step) {
       here_.run([&](gossip::engine& engine) { step(engine, steady_now()); });
@@ -230,8 +232,11 @@ class import_run {
     };
     for (const std::string& warning : gossip::import_backup(
              std::move(found.deltas), found.shown, plan_.restores, here_.options().update_bytes, in_turn))
-      plan_.warn ? plan_.warn(warning) : here_.out().log().write(warning);
+      warn(warning);
     if (service_ == nullptr) return;
+    if (here_.options().is_client() && !found.files.empty())
+      warn(fmt::format("the bytes of files ({} in all) stay on this client, since a server takes none",
+                       found.files.size()));
     if (detail::lock_count::held == 0) await_names(here_, found.report);
     for (std::string& text : hidden_files(here_, found)) found.add_flaw(std::move(text));
     for (const auto& each : found.files)

@@ -4,6 +4,7 @@ import base64
 import http.server
 import os
 import select
+import shutil
 import signal
 import socket
 import subprocess
@@ -124,6 +125,36 @@ def test_the_agent_is_a_client(site):
     output_of(*hearsay_command, "incr", "hits", "1")
     agent.send_signal(signal.SIGTERM)
     assert agent.wait(PATIENCE) == 0
+
+
+def test_a_client_says_that_it_has_the_only_bytes_of_a_file(site):
+    server, command = site.server(), [os.environ["AGENT"], "--ipc", site.folder / "ipc/agent"]
+
+    def start():
+        agent = site.start(*command, "agent", "--server", server.url, "--space", "list/1", "--token-file",
+                           site.file("ann.jwt", site.token()), "--data-dir", site.folder / "ann")
+        assert "list/1" in line_of(agent.stdout)
+        return agent
+
+    agent = start()
+    output_of(*command, "files", "put", "photos", "cat", site.file("cat.jpg", "purr"))
+    output_of(*command, "export", site.folder / "backup")
+    agent.send_signal(signal.SIGTERM)
+    assert agent.wait(PATIENCE) == 0
+    start()
+    restored = subprocess.run([*command, "restore", site.folder / "backup"], capture_output=True, text=True)
+    assert restored.returncode == 0 and "stay on this client" in restored.stderr, restored
+    assert subprocess.run([*command, "leave"]).returncode == 4
+
+
+def test_leave_of_a_client_returns_false_if_its_disk_fails(site):
+    node = site.client(site.server(), data_dir=site.folder / "ann")
+    node.sync(2, PATIENCE)
+    shutil.rmtree(site.folder / "ann")
+    with pytest.raises(hearsay.StorageError):
+        node.counter("hits").add(1)
+        node.sync()
+    assert node.leave() is False
 
 
 def test_a_client_that_exports_at_its_start_waits_for_its_server_or_warns(site, caplog):

@@ -26,13 +26,14 @@ TEST_CASE("the result of a member's leave follows from its facts") {
 }
 
 TEST_CASE("the result of a client's leave follows from its facts") {
-  // has a storage, confirmed, synced, space deleted
+  // has a storage, confirmed, synced, space deleted, holds files
   const auto [name, facts, expected] = GENERATE(table<const char*, client_leave, bool>({
       {"the server lacks updates", {false, false, false, false}, false},
       {"the server has all updates", {false, true, false, false}, true},
       {"an earlier process may have written", {true, true, false, false}, false},
       {"the server has what the storage has", {true, true, true, false}, true},
       {"the space is deleted", {true, false, false, true}, true},
+      {"the server takes no bytes of files", {true, true, true, false, true}, false},
   }));
   INFO(name);
   CHECK(has_succeeded(facts) == expected);

@@ -31,10 +31,13 @@ struct client_leave {
   bool confirmed = false;      ///< see `gossip::engine::is_confirmed`
   bool synced = false;         ///< a wait for the server's copy has succeeded
   bool space_deleted = false;  ///< so there is nothing left to hand over
+  bool holds_files = false;    ///< it leaves for good with bytes of files, which no server takes
 };
 
 constexpr bool has_succeeded(const client_leave& leave) {
-  if (leave.synced || leave.space_deleted) return true;
+  if (leave.space_deleted) return true;
+  if (leave.holds_files) return false;
+  if (leave.synced) return true;
   // `confirmed` covers only this process, and a storage may have the writes of an earlier one.
   return leave.confirmed && !leave.has_storage;
 }

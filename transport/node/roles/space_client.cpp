@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <filesystem>
 #include <stdexcept>
 
 #include "transport/node/roles/leave_facts.hpp"
@@ -46,17 +47,14 @@ class space_client final : public node_role {
     return std::make_unique<enough_copies>(*core, copies, scope);
   }
 
-  bool leave(departure, detail::function_ref<void()> before_stop) override {
-    client_leave facts{.has_storage = core->options().storage != nullptr};
+  bool leave(departure how, detail::function_ref<void()> before_stop) override {
+    client_leave facts{.has_storage = core->options().storage != nullptr,
+                       .holds_files = how == departure::for_good && holds_files()};
     core->run([&](const gossip::engine& engine) {
       facts.confirmed = engine.is_confirmed();
       facts.space_deleted = engine.ban() == gossip::write_ban::deleted;
     });
-    if (!has_succeeded(facts)) {
-      require_no_lock();
-      const gossip::instant end = steady_now() + std::chrono::seconds(10);
-      facts.synced = core->waiting().wait(copied(with_server, sync_scope::everything), end).enough;
-    }
+    if (!has_succeeded(facts)) facts.synced = reaches_server();
     before_stop();
     core->stop();  // it goes on while a slow link makes progress
     core->run([&](const gossip::engine& engine) { facts.confirmed |= engine.is_confirmed(); });
@@ -64,6 +62,24 @@ class space_client final : public node_role {
   }
 
  private:
+  bool holds_files() const try {
+    if (core->files() == nullptr || core->files()->held().empty()) return false;
+    core->out().log().write(fmt::format(
+        "only {} has the bytes of the files of this client, since a server takes none", folder()));
+    return true;
+  } catch (const std::filesystem::filesystem_error&) {
+    return true;
+  }
+
+  bool reaches_server() try {
+    require_no_lock();
+    const gossip::instant end = steady_now() + std::chrono::seconds(10);
+    return core->waiting().wait(copied(with_server, sync_scope::without_files), end).enough;
+  } catch (const gossip::storage_error& error) {
+    core->out().log().write(error.what());
+    return false;
+  }
+
   static constexpr std::size_t with_server = 2;  // copies
   const std::string space_;
 };
