@@ -111,6 +111,15 @@ class folder_copy {
   /// See `shared_folder::options_for_copy` for `backup`.
   folder_copy(transport::node_role& role, const std::string& backup)
       : role_(role), options_(role.shared()->options_for_copy(backup)) {}
+  folder_copy(const folder_copy&) = delete;
+  folder_copy& operator=(const folder_copy&) = delete;
+  ~folder_copy() {
+    try {
+      node_.leave();  // also after an error, or it would stay a dead member
+    } catch (const std::exception& error) {
+      role_.core->out().log().write(error.what());
+    }
+  }
 
   node& holder() { return node_; }
   /// Takes the core of `holder`. Returns the flaws of the copy.
@@ -181,7 +190,7 @@ std::vector<std::string> detail::backup_access::export_to(
     folder_copy copy(*from.role_, std::filesystem::temp_directory_path() / "hearsay");
     std::vector<std::string> flaws = copy.fill(*copy.holder().core_);
     std::ranges::move(export_to(copy.holder(), to, warn), std::back_inserter(flaws));
-    return copy.holder().leave(), flaws;
+    return flaws;
   }
   transport::runner& here = *from.core_;
   require_export(here);
@@ -239,7 +248,6 @@ void node::export_to(const std::string& file) const {
     folder_copy copy(*role_, file);
     const std::vector<std::string> flaws = copy.fill(*copy.holder().core_);
     export_whole(copy.holder(), file, *core_);
-    copy.holder().leave();
     if (flaws.empty()) return;
     throw gossip::storage_error(
         fmt::format("{} is written, but may be incomplete: {}", file, some_of(flaws)));

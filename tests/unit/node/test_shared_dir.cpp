@@ -338,6 +338,13 @@ TEST_CASE_METHOD(shared_folder_test, "a keeper saves its options as soon as it c
   }));
 }
 
+TEST_CASE_METHOD(shared_folder_test, "an export that fails leaves no member behind") {
+  const auto process = start();
+  CHECK_THROWS_AS(process->export_to(path + "-2/missing/backup"), hearsay::gossip::storage_error);
+  const auto stays = [](const auto& each) { return each.second.status != hearsay::membership::status::left; };
+  CHECK(eventually([&] { return std::ranges::count_if(process->known_members(), stays) == 2; }));
+}
+
 TEST_CASE_METHOD(shared_folder_test, "only nodes with the secret of the folder get in") {
   fs::create_directory(path);
   const auto first = start();
