@@ -338,6 +338,22 @@ TEST_CASE_METHOD(shared_folder_test, "a keeper saves its options as soon as it c
   }));
 }
 
+TEST_CASE_METHOD(shared_folder_test, "a process with seeds reports a keeper that has none") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  const node other({.name = "other", .secret = here.secret});
+  auto old = std::make_unique<node>(here);
+  here.seeds = {other.endpoint()};
+  const node deployed(here);
+  const auto is_reported = [&] {
+    return std::ranges::any_of(
+        deployed.health(), [](const auto& each) { return each.text.find("no seeds") != std::string::npos; });
+  };
+  CHECK(is_reported());
+  old.reset();
+  CHECK(eventually([&] { return !is_reported(); }));
+}
+
 TEST_CASE_METHOD(shared_folder_test, "an export that fails leaves no member behind") {
   const auto process = start();
   CHECK_THROWS_AS(process->export_to(path + "-2/missing/backup"), hearsay::gossip::storage_error);

@@ -126,6 +126,11 @@ bool folder_options::save(const node_options& of_keeper) const try {
   return false;
 }
 
+bool folder_options::has_unused_seeds() const {
+  const std::string saved = has_seeds() ? locked_file::text_of(path_ + saved_options) : "";
+  return !saved.empty() && saved.find("\nseed ") == std::string::npos;
+}
+
 node_options folder_options::for_mirror(const std::string& name, node_options given) const {
   node_options made = common_;
   made.name = name;

@@ -209,6 +209,16 @@ std::string shared_folder::problem() const {
   return !why.empty() || answers ? why : about_keeper();
 }
 
+std::string shared_folder::about_seeds() const {
+  const auto note = keeper_note::read(path());
+  if (!note) return {};
+  if (!note->silent_seed.empty() || !options_.has_unused_seeds()) return note->silent_seed;
+  return fmt::format(
+      "process {} keeps the folder {}, and has no seeds, so nobody dials those of this process. Restart it "
+      "with the same options",
+      note->process, path());
+}
+
 std::string shared_folder::doubt() const {
   if (mirror_->mail().closed() || lease_.holds()) return {};
   return fmt::format(

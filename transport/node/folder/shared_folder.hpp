@@ -50,6 +50,8 @@ class shared_folder {
   void prepare(const gossip::object& opened, open_objects::maker* make);
   /// Why updates cannot be saved at the moment, or empty.
   std::string problem() const;
+  /// Why the keeper reaches no seed, or empty.
+  std::string about_seeds() const;
   /// Why this process may show old data, or empty.
   std::string doubt() const;
   /// Creates the folder again if somebody has removed it, as a new process would.

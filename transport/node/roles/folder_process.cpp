@@ -24,8 +24,8 @@ class folder_process final : public node_role {
       all.push_back({{subject::storage, {}, std::move(why)}, gossip::problem_kind::cannot_save});
     if (std::string why = folder_->doubt(); !why.empty())
       all.push_back({{subject::peer, "keeper", std::move(why)}, gossip::problem_kind::seed_silent});
-    if (const auto note = keeper_note::read(folder_->path()); note && !note->silent_seed.empty())
-      all.push_back({{subject::peer, "seed", note->silent_seed}, gossip::problem_kind::seed_silent});
+    if (std::string why = folder_->about_seeds(); !why.empty())
+      all.push_back({{subject::peer, "seed", std::move(why)}, gossip::problem_kind::seed_silent});
     return all;
   }
   void prepare(const gossip::object& opened, open_objects::maker* make) override {
