@@ -200,7 +200,7 @@ class Node:
 
     @property
     def endpoint(self) -> str:
-        """What other nodes can use as a seed."""
+        """What other nodes can use as a seed, unless this node only dials out, as with `shared_dir`."""
         return str(self._info("self")["endpoint"])
 
     @property
