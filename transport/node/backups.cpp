@@ -212,6 +212,11 @@ std::vector<std::string> detail::backup_access::export_to(
     flaws.emplace_back(
         "this node has no objects, and a seed does not answer, so it may not have joined its cluster");
   here.run([&](const gossip::engine& engine) {
+    // After the snapshot, since the client can learn of the deletion at any time before it.
+    if (engine.ban() == gossip::write_ban::deleted)
+      throw gossip::storage_error(
+          "cannot export: the space was deleted, and this client has dropped its copy. Keep the earlier "
+          "backups");
     if (flaws.empty() && !engine.caught_up() &&
         (engine.options().is_client() || here.seeds().has_other_than(here.endpoint())))
       here.out().log().write(

@@ -9,6 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
+import hearsay
 from servers import SERVER, get
 from support import PATIENCE, ROOT, free_port, line_of, output_of, until
 
@@ -52,6 +53,21 @@ def test_a_deleted_space_is_gone_from_servers_and_clients(site):
         until(lambda: server.ask("GET", "/spaces")[1]["spaces"], [{"name": "list/1", "bytes": 0, "deleted": True}])
         assert server.ask("GET", "/spaces/list/1")[0] == 410
         assert not any(b"a secret" in each.read_bytes() for each in server.folder.iterdir() if each.is_file())
+
+
+def test_a_client_of_a_deleted_space_makes_no_empty_backup(site):
+    server = site.server()
+    node = site.client(server, data_dir=site.folder / "ann")
+    node.map("m")["diary"] = "a secret of ann"
+    node.sync(2, PATIENCE)
+    assert server.ask("DELETE", "/spaces/list/1")[0] == 200
+    until(lambda: len(node.map("m")), 0)
+    for _ in ("while it runs", "after a restart"):
+        with pytest.raises(hearsay.StorageError, match="deleted"):
+            node.export_to(site.folder / "backup")
+        assert not list(site.folder.glob("backup*"))
+        node.close()
+        node = site.client(server, data_dir=site.folder / "ann")
 
 
 @pytest.mark.parametrize("removes_file", [False, True])
