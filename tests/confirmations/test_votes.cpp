@@ -15,6 +15,15 @@ struct with_jobs : members {
     run_for(1s);
     return size() - 1;
   }
+  std::size_t add_worker(std::size_t job) {
+    gossip::options of_worker = options;
+    of_worker.seeds = {name(job)};
+    add(gossip::options());
+    set_behind_nat(size() - 1);
+    restart_without_disk(size() - 1, of_worker);
+    run_for(1s);
+    return size() - 1;
+  }
   std::size_t missed_by(std::size_t i) {
     return (*this)[i].status(now()).problem_counts.at(
         static_cast<std::size_t>(gossip::problem_kind::member_dead));
@@ -178,13 +187,7 @@ TEST_CASE("programs see neither a tag nor an event when a job abstains") {
 
 TEST_CASE("the worker of a job is a copy only beside a member that outlives the job") {
   with_jobs all(2);
-  const std::size_t job = all.add_job(), worker = all.size();
-  gossip::options of_worker = all.options;
-  of_worker.seeds = {members::name(job)};
-  all.add(gossip::options());
-  all.set_behind_nat(worker);
-  all.restart_without_disk(worker, of_worker);
-  all.run_for(1s);
+  const std::size_t job = all.add_job(), worker = all.add_worker(job);
   all.write(job, set, 0);
   CHECK(all.sync(job, 4));
   all.crash(0), all.crash(1);
@@ -192,6 +195,18 @@ TEST_CASE("the worker of a job is a copy only beside a member that outlives the 
   CHECK_FALSE(all.sync(job, 2));
   CHECK(all.read(worker, set) == token_set{0, 1});
   all.restart_with_data(0, all.options);
+  CHECK(all.sync(job, 3));
+}
+
+TEST_CASE("the worker of a job that has never reached a seed is no copy") {
+  with_jobs all(2);
+  all.crash(0), all.crash(1);
+  const std::size_t job = all.add_job(), worker = all.add_worker(job);
+  all.write(job, set, 0);
+  CHECK_FALSE(all.sync(job, 2));
+  CHECK(all.read(worker, set) == token_set{0});
+  all.restart_with_data(0, all.options);
+  all.run_for(1min);
   CHECK(all.sync(job, 3));
 }
 

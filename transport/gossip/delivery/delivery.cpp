@@ -168,6 +168,8 @@ sync_facts delivery::facts_of_sync(const sync_terms& terms, const mark* own) con
     is.voters = std::max(listed.voters + (terms.counts_paused ? listed.paused.size() : 0), least_voters());
   if (own == nullptr) return is;
   const bool blind = is_blind();
+  // A job that has started while its seeds are down does not know yet that they have disks.
+  const bool is_job = with_.standings.own().abstains || with_.standings.own().adrift;
   for (const replica_id who : other_members()) {
     const membership::member* const each = blind ? nullptr : with_.group->known().find(who);
     const holders::holder& known = with_.holders.of(who);
@@ -178,7 +180,7 @@ sync_facts delivery::facts_of_sync(const sync_terms& terms, const mark* own) con
     const bool is_leaf = !blind && each->is_leaf();
     is.others.push_back({who, blind ? with_.peers.find(who)->endpoint : each->profile.name,
                          with_.holders.holds(who, *own), is_leaf || is_transient(who), known.leaving == true,
-                         voters, is_leaf && known.said.abstains && with_.standings.own().abstains});
+                         voters, is_job && is_leaf && known.said.told && !known.said.has_disk});
   }
   return is;
 }
