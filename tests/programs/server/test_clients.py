@@ -147,6 +147,28 @@ def test_a_client_says_that_it_has_the_only_bytes_of_a_file(site):
     assert subprocess.run([*command, "leave"]).returncode == 4
 
 
+def test_a_client_leaves_although_it_has_the_bytes_of_an_erased_file(site):
+    server = site.server()
+
+    def agent(name):
+        command = [os.environ["AGENT"], "--ipc", site.folder / "ipc" / name]
+        running = site.start(*command, "agent", "--server", server.url, "--space", "list/1", "--token-file",
+                             site.file(f"{name}.jwt", site.token()), "--data-dir", site.folder / name)
+        assert "list/1" in line_of(running.stdout)
+        return running, command
+
+    running, ann = agent("ann")
+    output_of(*ann, "files", "put", "photos", "cat", site.file("cat.jpg", "purr"))
+    running.send_signal(signal.SIGTERM)
+    assert running.wait(PATIENCE) == 0
+    _, bob = agent("bob")
+    until(lambda: "cat" in subprocess.run([*bob, "files", "list", "photos"], capture_output=True, text=True).stdout, True)
+    output_of(*bob, "files", "erase", "photos", "cat", "--wait", "majority")
+    node = site.client(server, data_dir=site.folder / "ann")  # which does not open the object
+    assert node.catch_up(PATIENCE)
+    assert node.leave()
+
+
 def test_leave_of_a_client_returns_false_if_its_disk_fails(site):
     node = site.client(site.server(), data_dir=site.folder / "ann")
     node.sync(2, PATIENCE)

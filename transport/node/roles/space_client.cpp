@@ -63,7 +63,9 @@ class space_client final : public node_role {
 
  private:
   bool holds_files() const try {
-    if (core->files() == nullptr || core->files()->held().empty()) return false;
+    if (core->files() == nullptr) return false;
+    core->files()->begin_leave();
+    if (core->files()->held().empty()) return false;
     core->out().log().write(fmt::format(
         "only {} has the bytes of the files of this client, since a server takes none", folder()));
     return true;
