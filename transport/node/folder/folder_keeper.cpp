@@ -127,7 +127,8 @@ void folder_keeper::take_added_seeds() {
 // A keeper that ends delivers its last updates only to the peers that it has met.
 void folder_keeper::await_added_seeds() {
   take_added_seeds();
-  const gossip::duration left = taken_at_ + seed_patience - steady_now();
+  const gossip::duration left =
+      taken_at_ + std::min(seed_patience, folder_.stop_timeout().value_or(seed_patience)) - steady_now();
   if (taken_.empty() || left <= gossip::duration::zero()) return;
   running_->mail().wait_for(left, [this] {
     bool has_met = false;
