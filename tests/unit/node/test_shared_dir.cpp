@@ -338,6 +338,21 @@ TEST_CASE_METHOD(shared_folder_test, "a keeper saves its options as soon as it c
   }));
 }
 
+TEST_CASE_METHOD(shared_folder_test, "a process repeats its added peer if the folder has forgotten it") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  node other({.name = "other", .data_dir = path + "-2", .secret = here.secret});
+  other.set_online(false);
+  auto first = std::make_unique<node>(here);
+  node second(here);
+  second.add_peer(other.endpoint());
+  fs::remove(path + "/keeper.seeds");  // as a first process does while all others are stopped
+  first.reset();
+  visits(second).update(plus(1));
+  other.set_online(true);
+  CHECK(eventually([&] { return visits(other).value() == 1; }));
+}
+
 TEST_CASE_METHOD(shared_folder_test, "a process with seeds reports a keeper that has none") {
   auto here = options();
   here.secret = hearsay::key_pair().secret();

@@ -127,12 +127,26 @@ bool shared_folder::follow() {
                     "or none of them",
                     note->process, options_.path()));
   }
+  repeat_seeds();
   return listed;
 }
 
 void shared_folder::add_seed(const std::string& seed) {
-  added_.add(options_.checked_seed(seed));
+  std::string checked = options_.checked_seed(seed);
+  const std::lock_guard alone(adding_);
+  added_.add(checked);
   had_added_ = true;
+  if (std::ranges::count(own_seeds_, checked) != 0) return;
+  if (own_seeds_.size() >= added_seeds::most) own_seeds_.erase(own_seeds_.begin());
+  own_seeds_.push_back(std::move(checked));
+}
+
+// A new keeper lacks them if the folder was removed, or if it has started while this process was stopped.
+void shared_folder::repeat_seeds() {
+  if (followed_.has_own_seeds && !added_.empty()) return;
+  const std::lock_guard alone(adding_);
+  for (const std::string& each : own_seeds_) added_.add(each);
+  followed_.has_own_seeds = true;
 }
 
 void shared_folder::dial(runner& from, const keeper_note& keeper) const {

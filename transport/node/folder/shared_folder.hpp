@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <thread>
+#include <vector>
 
 #include <hearsay/node/options.hpp>
 
@@ -87,11 +88,13 @@ class shared_folder {
     std::shared_ptr<void> only_here{};  // no child process keeps the connection
     instant since = steady_now();
     bool answered = false;
+    bool has_own_seeds = false;  // see `repeat_seeds`
   };
 
   bool join();
   void end_nodes() noexcept;
   bool follow();
+  void repeat_seeds();
   void dial(runner& from, const keeper_note& keeper) const;
   bool is_in_reach() const { return followed_.answered || steady_now() - followed_.since < contact_limit_; }
   bool has_heard_since(instant time) const;
@@ -102,6 +105,8 @@ class shared_folder {
   folder_roster roster_;
   const added_seeds added_{path()};
   std::atomic<bool> had_added_ = false;  // the file of those seeds goes if somebody removes the folder
+  std::mutex adding_;
+  std::vector<std::string> own_seeds_;  // those that this process has added; requires `adding_`
   folder_lease lease_;
   const folder_socket socket_{path()};
   std::shared_ptr<runner> mirror_;
