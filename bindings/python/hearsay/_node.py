@@ -227,6 +227,7 @@ class Node:
     def add_peer(self, endpoint: str) -> None:
         """Contacts another node as if it were a seed."""
         self._call(_native.node_add_peer, endpoint)
+        self._link.pass_on_peer(endpoint)
 
     def events(self) -> Stream[Event]:
         """The events from now on, such as members that join or die."""

@@ -28,6 +28,7 @@ from ._waiting import Turns, interruptibly, start_thread, wait_until_readable
 
 SEED_ANSWERS_MS = 2_000
 PARENT_ANSWERS_MS = 10_000
+ADDED_PEERS = "added peers"  # travels with the options of a worker
 
 _open: dict[str, Link] = {}  # by token
 _first_pid = _pid = os.getpid()
@@ -87,6 +88,11 @@ class Link:
                     _exit.renew()
         return self._running
 
+    def pass_on_peer(self, endpoint: str) -> None:
+        """A shared folder forgets an added peer with its last process, which can end before a child starts its own node."""
+        if self.worker is not None and "shared_dir" in self.worker and endpoint not in self.worker.setdefault(ADDED_PEERS, []):
+            self.worker[ADDED_PEERS].append(endpoint)
+
     def flush(self) -> None:
         if self._running is not None:
             self._running.flush()
@@ -145,10 +151,14 @@ class Link:
                             "use a secret, or create a Node in the child")
         if self.worker.get("token") == "watch" and self.fetch_token is None:
             raise ForkError("a child process needs the function for tokens, which cannot be pickled: define it at the top of a module")
-        made = Running(self.worker, self.fetch_token)
-        if made.role["interchangeable"]:
-            return made
+        options = dict(self.worker)
+        added = options.pop(ADDED_PEERS, [])
+        made = Running(options, self.fetch_token)
         try:
+            for seed in added:
+                _native.node_add_peer(made.handle, seed)
+            if made.role["interchangeable"]:
+                return made
             # Without the parent's data, the child would read empty objects, and nobody would get its updates.
             others = [seed for seed in self.options.get("seeds", []) if seed not in self.worker["seeds"] and seed != "lan"]
             for seeds in ([], others):

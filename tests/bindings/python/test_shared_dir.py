@@ -9,7 +9,7 @@ import sys
 import pytest
 
 import hearsay
-from support import PATIENCE, line_of, output_of, process, scaled, script, until
+from support import PATIENCE, free_port, line_of, output_of, process, scaled, script, until
 
 # Adds 1 under its name for "add", and confirms that for "sync". Answers each line with all counts.
 WORKER = """
@@ -164,6 +164,34 @@ def test_children_find_a_computed_folder_and_outlive_the_node_of_their_parent(tm
             each.join()
         print(hearsay.Node(shared_dir=folder).counter("visits"))
     """), cwd=tmp_path) == "103"
+
+
+@pytest.mark.parametrize("method", ["fork", "spawn"])
+def test_a_child_keeps_the_peer_that_its_parent_has_added(tmp_path, method):
+    assert output_of(*script(tmp_path, f"""
+    import multiprocessing
+    import hearsay
+
+    node = hearsay.Node(shared_dir="data", secret="{hearsay.new_secret()}", listen="tcp://127.0.0.1:*")
+
+    def order(closed):
+        closed.wait()
+        node.counter("orders").add()
+        try:
+            node.sync("majority", 0.5)
+        except TimeoutError:
+            print("the folder alone is no majority")
+
+    if __name__ == "__main__":
+        node.add_peer("tcp://127.0.0.1:{free_port()}")
+        context = multiprocessing.get_context("{method}")
+        closed = context.Event()
+        child = context.Process(target=order, args=[closed])
+        child.start()
+        node.close()
+        closed.set()
+        child.join()
+    """), cwd=tmp_path) == "the folder alone is no majority"
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs to change the user")
