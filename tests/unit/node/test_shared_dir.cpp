@@ -3,6 +3,7 @@
 #include <fstream>
 #include <future>
 #include <iterator>
+#include <optional>
 #include <sstream>
 #include <thread>
 
@@ -10,6 +11,7 @@
 
 #include "node_test.hpp"
 #include "tests/catch.hpp"
+#include "transport/system/locked_file.hpp"
 
 namespace shared_dir_test {
 
@@ -351,6 +353,20 @@ TEST_CASE_METHOD(shared_folder_test, "a process repeats its added peer if the fo
   visits(second).update(plus(1));
   other.set_online(true);
   CHECK(eventually([&] { return visits(other).value() == 1; }));
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a stopped process keeps nobody from adding a peer again") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  const node other({.name = "other", .secret = here.secret});
+  node process(here);
+  process.add_peer(other.endpoint());
+  std::optional<hearsay::transport::locked_file> held;
+  REQUIRE(eventually([&] {
+    held = hearsay::transport::locked_file::try_lock(path + "/keeper.seeds");
+    return held.has_value();
+  }));
+  CHECK_NOTHROW(process.add_peer(other.endpoint()));
 }
 
 TEST_CASE_METHOD(shared_folder_test, "a process with seeds reports a keeper that has none") {

@@ -19,6 +19,7 @@
 namespace hearsay::transport {
 
 void added_seeds::add(const std::string& seed) const try {
+  if (std::ranges::count(read(), seed) != 0) return;  // without the lock, which a stopped process may hold
   const gossip::instant end = steady_now() + folder_roster::stopped_after;
   std::optional<locked_file> file = locked_file::try_lock(path_);
   for (; !file && steady_now() < end; file = locked_file::try_lock(path_))

@@ -24,7 +24,7 @@ class added_seeds {
   void clear() const;
 
  private:
-  std::vector<std::string> read() const;  // requires the lock of the file
+  std::vector<std::string> read() const;  // may miss some without the lock of the file
 
   const std::filesystem::path path_;
 };
