@@ -29,6 +29,7 @@ from ._waiting import Turns, interruptibly, start_thread, wait_until_readable
 SEED_ANSWERS_MS = 2_000
 PARENT_ANSWERS_MS = 10_000
 ADDED_PEERS = "added peers"  # travels with the options of a worker
+MOST_ADDED_PEERS = 256  # as many as a folder keeps
 
 _open: dict[str, Link] = {}  # by token
 _first_pid = _pid = os.getpid()
@@ -91,7 +92,7 @@ class Link:
     def pass_on_peer(self, endpoint: str) -> None:
         """A shared folder forgets an added peer with its last process, which can end before a child starts its own node."""
         if self.worker is not None and "shared_dir" in self.worker and endpoint not in self.worker.setdefault(ADDED_PEERS, []):
-            self.worker[ADDED_PEERS].append(endpoint)
+            self.worker[ADDED_PEERS] = [*self.worker[ADDED_PEERS], endpoint][-MOST_ADDED_PEERS:]
 
     def flush(self) -> None:
         if self._running is not None:
