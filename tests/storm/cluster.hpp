@@ -88,6 +88,7 @@ class cluster : public deployment {
   void interrupt_first_copy();
   void return_after_a_day();
   void leave_beside_removed_folder();
+  void run_pool_in_outage();
   void switch_off(process& at);
   void overwrite(process& at);
   void flood(process& at);

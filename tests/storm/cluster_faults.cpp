@@ -320,6 +320,38 @@ void cluster::leave_beside_removed_folder() {
   settle();
 }
 
+// A job with a worker process waits for a second copy while all other machines are down. The two processes
+// end together, so the worker is no copy.
+void cluster::run_pool_in_outage() {
+  process &parent = job(0), &worker = job(1);
+  settle();
+  replace(parent, false), replace(worker, false);
+  network.set_behind_nat(parent.number, false), network.set_behind_nat(worker.number, true);
+  const auto start_pool = [&] {
+    start(parent);
+    std::vector<std::string> seeds = std::exchange(options_.seeds, {parent.name});
+    start(worker);
+    options_.seeds = std::move(seeds);
+    run(3s);
+  };
+  const bool starts_before = draw.one_in(2);
+  if (starts_before) start_pool();
+  for (process& each : processes) {
+    if (&each != &parent && &each != &worker) kill(each);
+  }
+  if (!starts_before) start_pool();
+  note(parent.name, "has a worker in an outage");
+  write(parent, subjects.front());
+  require(!sync(parent, 2, 10s).has_value(), "a job takes its own worker for a copy");
+  if (draw.one_in(2)) {
+    heal();
+    sync(parent, 2, 2min);  // this one may report an erasure that the job has missed
+    require(sync(parent, 2).has_value(), "a job gets no copy after an outage");
+  }
+  kill(parent), kill(worker);
+  settle();
+}
+
 // Waits until the status says that nothing exists only at this node.
 void cluster::switch_off(process& at) {
   const moment call = judge.now();
@@ -353,6 +385,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (has_three_disks() && draw.one_in(4)) export_without_old_member();
   if (has_three_disks() && draw.one_in(2)) return_after_a_day();
   if (has_three_disks() && draw.one_in(4)) restore_beside_paused_members();
+  if (has_three_disks() && draw.one_in(4)) run_pool_in_outage();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {
     case 0:
