@@ -2,6 +2,7 @@
 """The start and the end of a node within one process."""
 from __future__ import annotations
 
+import atexit
 import inspect
 import json
 import logging
@@ -37,6 +38,16 @@ def _in_time(wait: Callable[[], None]) -> bool:
     except TimeoutError:
         return False
     return True
+
+
+class _StopsWhenReleased:
+    """As an argument of a function of `atexit`, it stops a node after all these functions, and before Python destroys its modules."""
+
+    def __init__(self, node: _native.Node) -> None:
+        self._node = node
+
+    def __del__(self) -> None:
+        _native.node_stop(self._node)
 
 
 class Running:
@@ -146,6 +157,10 @@ class Running:
             return False
         self._end_listeners(threading.current_thread(), self._logger)
         self.deliver()
+        # Gunicorn's worker for gevent closes its listening socket again when Python destroys the modules, and the node may have
+        # reused that descriptor. Greenlets do not run after `atexit`, so none needs the node then.
+        if has_greenlets():
+            atexit.register(id, _StopsWhenReleased(self.handle))
         return True
 
     def abandon(self) -> None:

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 import hearsay
-from support import PATIENCE, line_of, process, scaled, script
+from support import PATIENCE, line_of, output_of, process, scaled, script
 
 BUSY = """
     import random, sys, threading
@@ -149,3 +149,24 @@ def test_sigterm_saves_every_update_that_has_returned(tmp_path, then):
             printed, errors = running.communicate(timeout=PATIENCE)
         assert errors == b"" and running.returncode in (0, -signal.SIGTERM)
         last = int(printed.split()[-1])
+
+
+def test_with_gevent_a_node_has_stopped_when_python_destroys_its_modules(tmp_path):
+    """A worker of gunicorn closes its listening socket a second time then. By that time, a node may have a file with that number."""
+    assert output_of(*script(tmp_path, """
+    import atexit, os, sys
+    sys.path.append('/usr/lib/python3/dist-packages')
+    from gevent import monkey; monkey.patch_all()
+    atexit.register(lambda: node.counter("ends").add())  # runs after the handlers of hearsay
+    import hearsay
+
+    class Last:
+        def __del__(self, access=os.access, write=os.write):
+            write(1, b"running" if access("data/keeper.socket", 0) else b"stopped")
+
+    node = hearsay.Node(shared_dir="data")
+    assert os.path.exists("data/keeper.socket")
+    sys.last = Last()
+    """), cwd=tmp_path) == "stopped"
+    with hearsay.Node(shared_dir=tmp_path / "data") as node:
+        assert node.counter("ends").value == 1
