@@ -10,6 +10,7 @@
 #include <utility>
 
 #include <hearsay/crdt/detail/process.hpp>
+#include <hearsay/node/detail/fork.hpp>
 
 #include "transport/sqlite/sql.hpp"
 #include "transport/system/locked_file.hpp"
@@ -68,7 +69,12 @@ child_lock::child_lock(const std::string& path) {
   whole.l_type = F_WRLCK;
   if (::fcntl(file, set_lock, &whole) != 0 && (errno == EAGAIN || errno == EACCES))
     throw sqlite_error(nullptr, SQLITE_BUSY);
-  lock_ = std::move(lock);
+  // As in `own_lock`, closing is not enough. But `flock` does not end this kind of lock.
+  lock_ = {nullptr, [file, whole, lock = std::move(lock), made = detail::process_mark()](void*) mutable {
+             whole.l_type = F_UNLCK;
+             if (!made.inherited()) ::fcntl(file, set_lock, &whole);
+             lock.reset();
+           }};
 }
 
 }  // namespace hearsay::transport

@@ -8,6 +8,7 @@
 #include <csignal>
 #include <cstdint>
 #include <cstdlib>
+#include <fstream>
 #include <memory>
 #include <optional>
 #include <random>
@@ -23,6 +24,7 @@
 #include "tests/folder.hpp"
 #include "tests/process/process.hpp"
 #include "tests/unit/node/node_test.hpp"
+#include "transport/sqlite/forks.hpp"
 
 namespace random_use_test {
 
@@ -115,6 +117,29 @@ TEST_CASE("a child that is forked while a node starts or stops keeps no port or 
     for (const pid_t child : children) kill(child, SIGKILL);
     for (const pid_t child : children) waitpid(child, nullptr, 0);
   }
+}
+
+TEST_CASE("a child frees its database although its own child has a copy of the descriptor", "[random]") {
+  using hearsay::transport::child_lock;
+  const folder home;
+  const std::string file = home.path("database");
+  std::ofstream(file) << "";
+  static_cast<void>(hearsay::node(quick_options()));  // from now on, a child knows that it is one
+  const auto locks_twice = [&]() noexcept {
+    const int next = dup(STDERR_FILENO);
+    close(next);
+    if (const child_lock first(file); first.vfs() == nullptr || dup(next) < 0) return false;
+    try {
+      return child_lock(file).vfs() != nullptr;
+    } catch (const std::runtime_error&) {
+      return false;
+    }
+  };
+  const pid_t child = fork();
+  if (child == 0) _exit(locks_twice() ? 0 : 1);
+  int status = 1;
+  REQUIRE(waitpid(child, &status, 0) == child);
+  CHECK(status == 0);
 }
 
 TEST_CASE("random threads with listeners, forks and restarts lose nothing", "[random]") {
