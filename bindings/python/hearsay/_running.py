@@ -6,6 +6,7 @@ import atexit
 import inspect
 import json
 import logging
+import sys
 import threading
 import time
 import weakref
@@ -152,14 +153,14 @@ class Running:
         return self._handed_over
 
     def outlive_interpreter(self) -> bool:
-        """Lets a node with a shared folder stop only when no thread can run Python any more. Returns False if it has to be closed now."""
+        """Lets a node with a shared folder stop only after all functions of `atexit`. Returns False if it has to be closed now."""
         if not self.role["interchangeable"] or self._logger is None or not _native.stop_after_interpreter():
             return False
         self._end_listeners(threading.current_thread(), self._logger)
         self.deliver()
-        # Gunicorn's worker for gevent closes its listening socket again when Python destroys the modules, and the node may have
-        # reused that descriptor. Greenlets do not run after `atexit`, so none needs the node then.
-        if has_greenlets():
+        # Usually, it stops when no thread can run Python any more. But gunicorn's worker for gevent closes its listening socket
+        # again when Python destroys the modules, and the node may have reused that descriptor.
+        if "gunicorn.workers.ggevent" in sys.modules:
             atexit.register(id, _StopsWhenReleased(self.handle))
         return True
 

@@ -151,14 +151,15 @@ def test_sigterm_saves_every_update_that_has_returned(tmp_path, then):
         last = int(printed.split()[-1])
 
 
-def test_with_gevent_a_node_has_stopped_when_python_destroys_its_modules(tmp_path):
-    """A worker of gunicorn closes its listening socket a second time then. By that time, a node may have a file with that number."""
-    assert output_of(*script(tmp_path, """
+@pytest.mark.parametrize("module, state", [("gunicorn.workers.ggevent", "stopped"), ("gevent", "running")])
+def test_only_under_gunicorn_with_gevent_a_node_stops_before_python_destroys_its_modules(tmp_path, module, state):
+    """That worker closes its listening socket a second time then. By that time, a node may have a file with that number."""
+    assert output_of(*script(tmp_path, f"""
     import atexit, os, sys
     sys.path.append('/usr/lib/python3/dist-packages')
     from gevent import monkey; monkey.patch_all()
     atexit.register(lambda: node.counter("ends").add())  # runs after the handlers of hearsay
-    import hearsay
+    import hearsay, {module}
 
     class Last:
         def __del__(self, access=os.access, write=os.write):
@@ -167,6 +168,6 @@ def test_with_gevent_a_node_has_stopped_when_python_destroys_its_modules(tmp_pat
     node = hearsay.Node(shared_dir="data")
     assert os.path.exists("data/keeper.socket")
     sys.last = Last()
-    """), cwd=tmp_path) == "stopped"
+    """), cwd=tmp_path) == state
     with hearsay.Node(shared_dir=tmp_path / "data") as node:
         assert node.counter("ends").value == 1
