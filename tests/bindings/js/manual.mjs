@@ -88,7 +88,10 @@ test("the editor in Tiptap", async (t) => {
   const lines = guide.match(/^ {4}hearsay-server .*\n.*/m)[0].replace("npx ", "node_modules/.bin/").replace(/$/, " --host 127.0.0.1").split("\n");
   const running = lines.map((line) => line.trim().split(" ")).map(([program, ...words]) => start(program, words));
   t.after(() => Promise.all(running.map(kill)));
-  await until(async () => await listens(hub_port) && await listens(page_port));
+  // Vite listens for a moment to see that its port is free, so a connection proves nothing.
+  let printed = "";
+  running[1].stdout.on("data", (text) => printed += text);
+  await until(async () => await listens(hub_port) && printed.includes("Local"));
   const [ann, bob] = [await (await device(t))(`http://localhost:${page_port}`), await (await device(t))(`http://localhost:${page_port}`)];
   await (await ann.waitForSelector(".tiptap")).type("# Milk");
   await bob.waitForSelector("h1::-p-text(Milk)"), await bob.waitForSelector(".hearsay-cursor[data-name=Ann]");
