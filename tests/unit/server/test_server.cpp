@@ -160,6 +160,7 @@ TEST_CASE("two servers pass updates, deletions and revocations on, and a reader 
   CHECK(eventually([&] { return count() == 0 && !second.contents("list"); }));
   CHECK_THROWS_WITH(add(reader, "beer"), Contains("was deleted"));
   CHECK_THROWS_WITH(reader.sync(2, 60s), Contains("was deleted"));
+  CHECK_FALSE(reader.catch_up(60s));
 }
 
 TEST_CASE("a server merges a type of the program only if it serves it, and otherwise names it") {
