@@ -67,6 +67,7 @@ bool shared_folder::join() {
   for (instant end = steady_now() + patience; steady_now() < end;) {
     try {
       listed &= follow();
+      failing_since = instant::max();
     } catch (const std::runtime_error&) {
       // The system frees the locks and the port of a killed keeper one after the other.
       failing_since = std::min(failing_since, steady_now());
