@@ -161,6 +161,33 @@ void folders::strike(const promise& said) {
   cluster::strike(of_disks);
 }
 
+// A new machine starts without seeds, and its worker then calls `add_peer` and `catch_up`.
+void folders::add_seeds_late() {
+  process &keeper = processes.at(1), &worker = job(1);
+  settle();
+  replace(keeper, true);
+  network.cut({keeper.number, worker.number});
+  const std::vector<std::string> seeds = std::exchange(options_.seeds, {});
+  start(keeper);
+  worker.opens = false;
+  cluster::start(worker);
+  options_.seeds = seeds;
+  require(run(1min, [&] { return worker.node->caught_up(); }), "a folder without seeds does not catch up");
+  note(worker.name, "adds the first seed");
+  worker.opens = true;
+  worker.node->expect_seeds();
+  catch_up(worker);
+  run(draw.up_to(200ms));  // until the keeper looks at the folder
+  for (const std::string& each : seeds) keeper.node->add_peer(each, now());
+  run(draw.up_to(10s));
+  settle();
+}
+
+void folders::operate(const std::function<void()>& meanwhile) {
+  if (destroys && lasting_ == 2 && draw.one_in(2)) add_seeds_late();
+  cluster::operate(meanwhile);
+}
+
 void folders::heal() {
   cluster::heal();
   console();

@@ -15,6 +15,7 @@ class folders final : public cluster {
   void replace(process& at, bool with_disk) override;
   void come_or_go() override;
   void strike(const promise& said) override;
+  void operate(const std::function<void()>& meanwhile) override;
   void heal() override;
 
  private:
@@ -22,6 +23,7 @@ class folders final : public cluster {
   std::vector<process*> workers_of(const process& keeper);
   void write_during_start(const process& worker);
   void lapse(process& worker);
+  void add_seeds_late();
   std::function<bool()> call_roll(process& at, bool of_all);
 
   gossip::options options_for(const process& at) override;

@@ -261,7 +261,13 @@ void engine::add_peer(const std::string& endpoint, instant now) { set_seed(endpo
 
 void engine::set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now) {
   parts_->seeds.set(seed, std::move(endpoints), now);
+  parts_->catching_up.reconsider();
   parts_->catching_up.tick(now);
+}
+
+void engine::expect_seeds() {
+  assert(role_rules(options_).has_keeper);
+  parts_->catching_up.expect_seeds();
 }
 
 void engine::resolving_seeds(bool resolving) {

@@ -369,20 +369,68 @@ TEST_CASE_METHOD(shared_folder_test, "a stopped process keeps nobody from adding
   CHECK_NOTHROW(process.add_peer(other.endpoint()));
 }
 
-TEST_CASE_METHOD(shared_folder_test, "a process with seeds reports a keeper that has none") {
+/// A folder that one process has kept without seeds, and another machine that has counted 5 visits.
+struct second_machine_test : shared_folder_test {
+  second_machine_test() {
+    here.secret = other_options.secret;
+    visits(other).update(plus(5));
+    other.sync();
+    first = std::make_unique<node>(here);
+    REQUIRE(first->catch_up(deadline));
+  }
+
+  hearsay::node_options here = options();
+  const hearsay::node_options other_options{
+      .name = "other", .data_dir = path + "-2", .secret = hearsay::key_pair().secret()};
+  node other{other_options};
+  std::unique_ptr<node> first;
+};
+
+TEST_CASE_METHOD(second_machine_test, "a process catches up with the first peer that its folder gets") {
+  const std::string seed = other.endpoint();
+  other.set_online(false);
+  std::unique_ptr<node> process;
+  SECTION("in the process of the keeper") { (process = std::move(first))->add_peer(seed); }
+  SECTION("in another process") { (process = std::make_unique<node>(here))->add_peer(seed); }
+  SECTION("from the options of a new process") {
+    here.seeds = {seed};
+    process = std::make_unique<node>(here);
+  }
+  SECTION("which an ended process has added, while the keeper changes") {
+    process = std::make_unique<node>(here);
+    node(here).add_peer(seed);
+    first.reset();
+    process = std::make_unique<node>(here);
+  }
+  CHECK_FALSE(process->catch_up(500ms));
+  other.set_online(true);
+  REQUIRE(process->catch_up(deadline));
+  CHECK(visits(*process).value() == 5);
+}
+
+TEST_CASE_METHOD(second_machine_test, "an export has the data of the first peer that its folder gets") {
+  node process(here);
+  process.add_peer(other.endpoint());
+  process.export_to(path + "-2/backup");
+  node fresh;
+  fresh.import_from(path + "-2/backup");
+  CHECK(visits(fresh).value() == 5);
+}
+
+TEST_CASE_METHOD(shared_folder_test, "a folder whose only seed is its own keeper catches up") {
   auto here = options();
   here.secret = hearsay::key_pair().secret();
-  const node other({.name = "other", .secret = here.secret});
-  auto old = std::make_unique<node>(here);
-  here.seeds = {other.endpoint()};
-  const node deployed(here);
-  const auto is_reported = [&] {
-    return std::ranges::any_of(
-        deployed.health(), [](const auto& each) { return each.text.find("no seeds") != std::string::npos; });
+  node process(here);
+  process.add_peer(keeper_of(process));
+  CHECK(process.catch_up(deadline));
+}
+
+TEST_CASE_METHOD(second_machine_test, "a process reports a seed that the keeper cannot use") {
+  std::ofstream(path + "/keeper.seeds") << "lan\n";  // as a process with another `listen` does
+  const auto is_refusal = [](const auto& each) {
+    return each.text.find("cannot use a seed: the seed lan needs") != std::string::npos;
   };
-  CHECK(is_reported());
-  old.reset();
-  CHECK(eventually([&] { return !is_reported(); }));
+  CHECK(eventually([&] { return std::ranges::any_of(first->health(), is_refusal); }));
 }
 
 TEST_CASE_METHOD(shared_folder_test, "an export that fails leaves no member behind") {

@@ -16,5 +16,7 @@ inline constexpr std::uint64_t awaits_judge = misses_nodes << 1;
 inline constexpr std::uint64_t expects_data = awaits_judge << 1;
 /// In any other hello: `asked_at` is the time in the future up to which the sender accepts stamps.
 inline constexpr std::uint64_t has_latest_stamp = expects_data << 1;
+/// A further bit of the standing; see `standing::alone`.
+inline constexpr std::uint64_t is_alone = has_latest_stamp << 1;
 
 }  // namespace hearsay::gossip::hello_bits

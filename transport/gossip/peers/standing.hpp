@@ -6,6 +6,8 @@
 
 #include <hearsay/gossip/message.hpp>
 
+#include "transport/gossip/peers/hello_bits.hpp"
+
 namespace hearsay::gossip {
 
 /// What a node says about its data and its disk, in each hello and each confirmation.
@@ -22,6 +24,7 @@ struct standing {
   bool holds_back = false;  ///< updates of the program wait there for their time
   bool is_member = false;
   bool awaits_copy = false;  ///< it is new, is not settled, and has seen a seed with the data
+  bool alone = false;        ///< it has no seeds, and has caught up only with a process of its own
 
   /// True if the node has had the data of its cluster at some time.
   bool has_data() const { return caught_up || once_caught_up; }
@@ -30,7 +33,7 @@ struct standing {
 
   /// As the bits of `hello::abilities`.
   std::uint64_t bits() const {
-    std::uint64_t all = awaits_copy ? hello::awaits_copy : 0;
+    std::uint64_t all = (awaits_copy ? hello::awaits_copy : 0) | (alone ? hello_bits::is_alone : 0);
     for (unsigned place = hello::standing_shift; const auto each : fields())
       all |= std::uint64_t{this->*each} << place++;
     return all;
@@ -41,7 +44,8 @@ struct standing {
 
   /// Reads the result of `bits`. An older node counts as caught up, as it always has.
   static standing in(std::uint64_t bits) {
-    standing found{.awaits_copy = (bits & hello::awaits_copy) != 0};
+    standing found{.awaits_copy = (bits & hello::awaits_copy) != 0,
+                   .alone = (bits & hello_bits::is_alone) != 0};
     for (unsigned place = hello::standing_shift; const auto each : fields())
       found.*each = (bits >> place++ & 1) != 0;
     return found.told ? found : standing{.caught_up = true};

@@ -19,7 +19,7 @@ bool standings::on_hello(const peer& from, const hello& body) {
   const std::optional<standing> before = of(from);
   const standing said = standing::in(body.abilities);
   record_of(from.id) = {.said = said};
-  return !before || before->caveats() != said.caveats();
+  return !before || before->caveats() != said.caveats() || before->alone != said.alone;
 }
 
 std::optional<standing> standings::of(const peer& remote) const {

@@ -26,7 +26,7 @@ class standings {
 
   explicit standings(const needs& with) : with_(with) {}
 
-  /// Takes a hello. Returns true if it has changed whether the peer has caught up, or is settled.
+  /// Takes a hello. Returns true if it has changed whether the peer has caught up, is settled or is alone.
   bool on_hello(const peer& from, const hello& body);
   /// Nothing if the peer has not told it yet.
   std::optional<standing> of(const peer& remote) const;

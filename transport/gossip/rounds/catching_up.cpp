@@ -64,6 +64,23 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
   if (!first_copy_ || first_copy_->is_outdated_by(theirs)) first_copy_.emplace(theirs);
 }
 
+bool catching_up::has_seeds() const {
+  return role_rules(with_.options).has_keeper ? expects_seeds_ : !with_.seeds.none();
+}
+
+void catching_up::reconsider() {
+  // The processes of this node know nothing about the cluster to which its first seed leads.
+  if (alone_ && has_seeds()) {
+    alone_ = done_ = vouches_ = false;
+    pause_ = with_.options.hello_min;
+  }
+  outdated_ = !vouches_;
+}
+
+void catching_up::expect_seeds() {
+  if (!std::exchange(expects_seeds_, true)) reconsider();
+}
+
 bool catching_up::knows_source() const {
   return !with_.durability.sources().empty() || with_.durability.has_lost_records();
 }
@@ -78,10 +95,12 @@ source_facts catching_up::gather(instant now) const {
   // Any seed may have what this node has lost.
   is.misses_source |= with_.durability.has_lost_records() && is.seeds.answered < is.seeds.listed;
   for (const auto& [endpoint, each] : with_.peers.all()) {
-    const std::optional<standing> said = with_.standings.of(each);
+    std::optional<standing> said = with_.standings.of(each);
     // Another tab may be just as offline.
     if (!said || each.attached == role::sibling || each.closed || with_.standings.is_silent(each, now))
       continue;
+    // A keeper that is still alone has not taken the seeds of its folder yet.
+    if (said->alone && expects_seeds_) said->caught_up = false;
     const bool named = is.seeds.peers.contains(each.id);
     const bool first = is.seeds.listed == 0 && is.others.empty();
     is.others.push_back({each.id, *said, named || first, is_child(each, *said)});
@@ -124,6 +143,8 @@ void catching_up::choose(const source_facts& is, instant now) {
   if (!with_.joining.done() || with_.dead.wait_for(*judge, now)) return;
   done_ = true;
   vouches_ = verdict_.vouches;
+  const standing of_judge = *with_.standings.of(*judge);
+  alone_ = !has_seeds() && (of_judge.alone || is_child(*judge, of_judge));
   if (!vouches_) return;
   sources_.clear();
   next_ = instant::max();
@@ -195,7 +216,8 @@ void catching_up::tick(instant now) {
                             .seed_has_disk = !has_disk && with_.seeds.has_disk(),
                             .holds_back = holds_back(),
                             .is_member = static_cast<bool>(with_.options.members),
-                            .awaits_copy = !verdict_.settled && knows_source()});
+                            .awaits_copy = !verdict_.settled && knows_source(),
+                            .alone = alone_});
 }
 
 // True if the node has all that it can get for now.

@@ -34,8 +34,10 @@ source_verdict judge_sources(const source_facts& is) {
       .settled = true,
       .may_found = is.once_caught_up || (seems_new && has_half && (!is.seeds.silent || is.waited))};
   // A seed that is gone must not block a restarted cluster for ever.
-  if (!has_all)
-    verdict.peers = those([](const other& each) { return each.said.once_caught_up && each.said.settled; });
+  const auto had_data = [](const other& each) {
+    return each.said.once_caught_up && each.said.settled && !each.child;
+  };
+  if (!has_all) verdict.peers = those(had_data);
   if (!verdict.peers.empty()) {
     // Two such nodes must not wait for each other.
     verdict.settled = is.once_caught_up;

@@ -83,8 +83,10 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   delay_ = std::move(delay);
   trusted_.clear();
   taken_.clear();
+  refused_seed_.clear();
   listen_in_folder();
   if (is_new || !takes_over) await_seeds(is_new);
+  take_added_seeds();  // before the note, or a new process could catch up without them
 }
 
 // On a file system without sockets, the processes dial the TCP port, as those of version 0.4 do.
@@ -118,8 +120,9 @@ void folder_keeper::take_added_seeds() {
       if (!taken_.insert(each).second) continue;
       running_->add_peer(each);
       taken_at_ = steady_now();
-    } catch (const std::exception& error) {  // the processes together can exceed a limit
-      running_->out().log().write(error.what());
+    } catch (const std::exception& error) {  // its process can have other options, or a limit is reached
+      refused_seed_ = fmt::format("the keeper of the folder cannot use a seed: {}", error.what());
+      running_->out().log().write(refused_seed_);
     }
   }
 }
@@ -146,7 +149,7 @@ void folder_keeper::look_at_seeds() {
   running_->run([this](gossip::engine& engine) {
     const auto all = engine.status(steady_now()).problems;
     const auto found = std::ranges::find(all, gossip::problem_kind::seed_silent, &gossip::diagnosis::kind);
-    silent_seed_ = found != all.end() ? found->name + ": " + found->text : "";
+    silent_seed_ = found != all.end() ? found->name + ": " + found->text : refused_seed_;
   });
 }
 

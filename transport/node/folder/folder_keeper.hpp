@@ -98,6 +98,7 @@ class folder_keeper {
   std::set<std::string> taken_;        // the added seeds that the running keeper has got
   gossip::instant taken_at_{0};        // the last of them
   bool has_saved_options_ = false;
+  std::string refused_seed_;  // why the running keeper could not take one of the added seeds
   std::string silent_seed_;
   gossip::instant next_look_{0};
   std::shared_ptr<runner> running_;

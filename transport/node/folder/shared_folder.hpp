@@ -95,6 +95,7 @@ class shared_folder {
   void end_nodes() noexcept;
   bool follow();
   void repeat_seeds();
+  void mention_seeds(runner& to) const;
   void dial(runner& from, const keeper_note& keeper) const;
   bool is_in_reach() const { return followed_.answered || steady_now() - followed_.since < contact_limit_; }
   bool has_heard_since(instant time) const;
