@@ -97,7 +97,8 @@ class file_folder {
   std::vector<stored> list(const name_hash& object) const;
 
   /// Whether so many further bytes leave the database its reserve: a twentieth of the disk, from 8 to 512
-  /// MiB.
+  /// MiB. A node that cannot save takes no updates, not even the erasure of the file that has filled its
+  /// disk.
   bool has_room(std::uint64_t size) const;
   /// Opens or creates a path that is not whole. Does not create the data folder, which may be unmounted.
   open_file begin(const file_id& id, state is) const;

@@ -78,6 +78,8 @@ void detector::sweep(const members& all, instant now) {
 
 void detector::observe_self(const members& all, const member* entry, instant now) {
   if (leaving() && entry && entry->status == status::left) return;
+  // With `last_seen_tag`, pruning has renewed the profile of this node, which could hide a change of its
+  // tags.
   if (!entry || entry->incarnation.value == 0 || entry->profile_time.value == 0 ||
       entry->profile.endpoint != endpoint_ || entry->profile.name != options_.name ||
       entry->profile.tags.contains(last_seen_tag)) {

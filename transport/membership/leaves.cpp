@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// The part of the detector that deals with members that only dial out. docs/internals/membership.md has the
-// rules.
+// The part of the detector that deals with members that only dial out.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

@@ -52,6 +52,7 @@ void detector::ask_others(const members& all, probe& running) {
   if (role_of(running.who) == role::leaf) {
     for (const replica_id hub : seen_.at(running.who).hubs) ask(hub);  // nobody else reaches it
   } else {
+    // The last helper that has reached the target avoids false suspicions on one-way links.
     if (const auto found = helped_.find(running.who); found != helped_.end()) ask(found->second);
     ask(reached_);  // if this node reaches only few members, it should ask at least one of them
     const std::size_t most = running.helpers.size() + options_.indirect;

@@ -9,7 +9,8 @@
 /// The tags with which a member says how it counts in a majority. Programs do not see them.
 namespace hearsay::membership {
 
-/// The member has no disk, and one of its seeds has one.
+/// The member has no disk, and one of its seeds has one. Each member decides that itself, or members with
+/// different seeds would count different voters.
 inline constexpr const char* abstains_tag = "hearsay.abstains";
 /// The member has left at this time in milliseconds, and may start again with its disk.
 inline constexpr const char* paused_tag = "hearsay.paused";

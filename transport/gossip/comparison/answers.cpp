@@ -48,7 +48,8 @@ receipts_page page_of(const causal_context& receipts, dot from, std::size_t most
   return page;
 }
 
-// What a peer can claim after it has copied all objects from here.
+// What a peer can claim after it has copied all objects from here. If this node is copying itself, it names
+// only the batches that it has merged. Otherwise nodes that copy from each other in a circle would all wait.
 claims claims_of(const answers::needs& of) {
   claims found;
   found.strays = of.unbatched.count();

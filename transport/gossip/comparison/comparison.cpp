@@ -276,7 +276,9 @@ void comparison::catch_up(instant now) {
   my.retry = now + object::step_pause;
 }
 
-// How long this node waits without progress for the last batches.
+// How long this node waits without progress for the last batches. It relies on an offer to learn that they
+// are in no log. A shorter timeout instead would drop a large copy whenever the disk or the link of the peer
+// is slow.
 duration comparison::patience() const {
   if (run_->successor == replica_id{}) return last_wait;
   // The log of a third node may still bring them. But once the wait has cost as much time as the copy, a new
@@ -345,7 +347,8 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
   }
   with_.stats.payload_in += size;
   with_.peers.on_answer(from, body.answers, size, now);
-  // Only the answer to the last question counts: the others are about what this node had before.
+  // Only the answer to the last question counts: the others are about what this node had before. A range that
+  // was equal at one time, or at one peer, need not be equal at another.
   if (!awaits(from) || run_->asked.number != body.number) return;
   const auto falls = [](const piece& a, const piece& b) { return a.object >= b.object; };
   const auto mixed = [](const piece& each) {

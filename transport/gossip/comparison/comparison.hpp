@@ -37,7 +37,7 @@ namespace hearsay::gossip {
 /// This node asks, and the peer keeps nothing between two answers. The peer reads its parts at different
 /// times, so they can contain half an update. They wait in `copies` until this node also has the batches that
 /// the peer has had meanwhile. Only at the end does this node claim to have the batches of the peer.
-/// docs/internals/gossip.md has the rules, and their reasons.
+/// docs/internals/gossip.md gives an overview.
 ///
 /// > At most one comparison runs, and one that is cut off leaves the version vector as it is.
 class comparison {

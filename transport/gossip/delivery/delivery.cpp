@@ -173,6 +173,8 @@ sync_facts delivery::facts_of_sync(const sync_terms& terms, const mark* own) con
   for (const replica_id who : other_members()) {
     const membership::member* const each = blind ? nullptr : with_.group->known().find(who);
     const holders::holder& known = with_.holders.of(who);
+    // A node before version 0.5 also counts the members that abstain. Without this correction, one job would
+    // keep a mixed cluster from any majority.
     const std::size_t voters =
         known.voters - std::min<std::size_t>(known.voters, known.said.told ? 0 : listed.abstaining);
     // A new node knows only some members.

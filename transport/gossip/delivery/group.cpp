@@ -258,7 +258,8 @@ void group::prune(bool alone, instant now) {
     update([&](auto& list, replica& me) { return list.prune(me, before, ago(own_.forget_after)); }, now);
 }
 
-// Nothing has to look for a member that has left. Only such a member leaves the list before its time.
+// Nothing has to look for a member that has left. Only such a member leaves the list before its time. If it
+// stayed a lost contact, the last member could never leave.
 void group::drop_departed(const std::vector<replica_id>& changed, bool pruned, instant now) {
   bool some = pruned;
   for (const replica_id who : changed) {

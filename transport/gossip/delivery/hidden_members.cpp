@@ -45,7 +45,10 @@ std::vector<hidden_members::voter> hidden_members::find(const set_aside_deltas& 
     const auto other = names.find(name);
     if (other != names.end() && other->second->second.status == membership::status::alive)
       known.namesake = now;
-    // The stamps cannot tell a successor from a predecessor, but the later process is heard last.
+    // The stamps cannot tell a successor from a predecessor, but the later process is heard last. By the
+    // stamps, a member that restarts with a fast clock could lose its vote to its own predecessor. The price
+    // is that a restarted node counts the hidden member again, until its time comes, if the successor has
+    // left.
     const bool is_replaced = known.last_frame < known.namesake;
     // Without a name, the delta is only news about a member, and not its announcement.
     if (name.empty() || is_replaced) continue;

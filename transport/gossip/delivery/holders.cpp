@@ -122,7 +122,8 @@ bytes holders::describe(const object_key& erased) const {
 confirmation holders::answer(const inquiry& asked, instant now) {
   note_shown(asked.batches, false);
   confirmation body{.number = asked.number, .asker = asked.asker, .holder = asked.holder};
-  // A storage whose folder was removed reports its loss only when the folder is back.
+  // A storage whose folder was removed reports its loss only when the folder is back. Meanwhile it confirms
+  // no batch, or a member would leave although its only heir has lost the data.
   const bool is_broken = !with_.durability.failure().empty() && !with_.options.storage->only_slow();
   for (const version_vector::entry& each : asked.batches)
     body.kept.push_back(is_broken ? 0 : with_.durability.saved(each.origin));

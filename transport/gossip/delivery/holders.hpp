@@ -37,8 +37,8 @@ struct mark {
 /// > A node holds a mark if it keeps the batches, and knew no later era of an object that they write to.
 ///
 /// Without the second condition, a peer would confirm deltas that it has dropped as erased. Nodes before
-/// version 0.4 answer no inquiry. Their acks and version vectors count once this node has caught up, because
-/// it knows the eras then.
+/// version 0.4 answer no inquiry. Their acks and version vectors count once this node has joined, because it
+/// knows the eras then.
 ///
 /// A node whose clock is ahead keeps a batch, but not the entries in it that have a TTL. So it does not hold
 /// a mark either if it has removed entries of these objects that are still alive here.

@@ -12,7 +12,7 @@
 namespace hearsay::gossip {
 
 /// Decides when the list of members may drop the processes that have left or were replaced. It owns what the
-/// list no longer shows of them. docs/internals/churn.md has the rules.
+/// list no longer shows of them. docs/internals/churn.md describes the steps.
 ///
 /// In all functions, a member is *established* if it has started at the time `established`, or earlier.
 class pruning {
@@ -33,7 +33,8 @@ class pruning {
   std::optional<stamps> due(const membership::members& list, timestamp established) const;
 
   /// True if a member has left, but another node has pruned the list without knowing that, and so has renewed
-  /// it as dead.
+  /// it as dead. This node then repeats that the member has left, or pruning would undo a `leave` or a
+  /// `forget`.
   bool is_revived(const membership::members& list, replica_id who) const;
 
   /// Notes that the entry of a member has changed.

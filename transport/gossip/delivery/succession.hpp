@@ -20,7 +20,7 @@
 namespace hearsay::gossip {
 
 /// Decides under which id the program writes, and what becomes of this id when the process ends. It owns the
-/// phase of the process. docs/internals/churn.md has the rules.
+/// phase of the process. docs/internals/churn.md describes the steps.
 ///
 /// > The program updates an object under a ticket only if the object has all events of the earlier holders.
 /// > A ticket leaves only when all updates under its id are in batches.

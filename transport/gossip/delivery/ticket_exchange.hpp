@@ -18,6 +18,7 @@
 namespace hearsay::gossip {
 
 /// Moves tickets between the pools of two nodes. It owns the open claims of this node, and its last grants.
+/// The claims are numbered. If the grants were, a server would have to remember numbers for each job.
 ///
 /// > A ticket leaves the pool with its first grant, and enters a pool only by closing an open claim. So a
 /// > repeated frame never doubles a ticket, and a lost frame at most loses it.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // Whether `sync`, `leave` and `stop` have succeeded. These functions have no side effects: `delivery` gathers
-// the facts, and acts on the verdicts. docs/internals/confirmations.md has the rules.
+// the facts, and acts on the verdicts. docs/internals/confirmations.md gives an overview.
 #pragma once
 
 #include <cstddef>

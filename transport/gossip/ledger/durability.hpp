@@ -58,14 +58,16 @@ class durability {
   void save_contacts(const saved_contacts& all) {
     if (with_.recorder) with_.recorder->save(all);
   }
-  /// Notes that this node has caught up. The storage gets the note after the data.
+  /// Notes that this node has caught up. The storage gets the note after the data. Otherwise a node that
+  /// restarts during its first copy would count as one that had caught up.
   void note_caught_up();
   /// True after that call, also if an earlier process on this storage has made it.
   bool had_caught_up() const;
   /// Until then, what is known about the data that the storage lacks. Otherwise null.
   const records::completeness* lack() const;
   /// The first `most_sources` seeds that were seen to have the data, also by earlier processes on this
-  /// storage. Empty once the node has caught up, or has copied such a seed.
+  /// storage. Empty once the node has caught up, or has copied such a seed. The node is not settled while one
+  /// of them is down. Otherwise two seeds with half a copy would found an empty cluster.
   const seed_addresses& sources() const { return sources_; }
   void note_sources(const seed_addresses& more);
   /// Notes that copy. The storage forgets the sources after it has the data.

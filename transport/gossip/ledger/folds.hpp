@@ -22,7 +22,8 @@ namespace hearsay::gossip {
 /// > batches lacks the fold.
 ///
 /// A node does not know for long which fold has replaced an origin. So it assumes the worst: an object that
-/// lacks one fold lacks all later ones, and the origins that return from them.
+/// lacks one fold lacks all later ones, and the origins that return from them. Otherwise the node would
+/// confirm updates that it has refused.
 class folds {
  public:
   struct needs {

@@ -111,6 +111,7 @@ void merger::after_merge(const std::shared_ptr<object>& state, const object_stat
   with_.gaps.add(key, with_.origins.all_batches(), gap_cause::unreadable, now);
 }
 
+// A large delta is merged in steps, because one long merge would delay pings and other objects.
 std::size_t merger::merge_budget() const {
   return object::steps_at_once * std::max<std::size_t>(with_.options.flush_bytes, 256);
 }

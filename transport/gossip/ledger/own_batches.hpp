@@ -80,7 +80,8 @@ class own_batches {
   /// True if folds stand for all batches of this id. A new peer then never hears of the id.
   bool is_folded() const;
   /// The last batch of this node's id, and of the earlier ids under which the program has written. The folds
-  /// stand for ids that have left the version vector.
+  /// stand for ids that have left the version vector. Without them, no peer could confirm what earlier
+  /// processes have written.
   std::vector<version_vector::entry> last_batches() const;
   /// True if the storage has confirmed all batches, so that peers may see them.
   bool published() const { return unconfirmed_.empty(); }

@@ -38,7 +38,8 @@ class recorder {
   /// Replaces all records by a note that they were dropped. Later writes add no records.
   void drop();
 
-  /// True if the storage has no room for the batches of other nodes.
+  /// True if the storage has no room for the batches of other nodes. The node then leaves them to the next
+  /// checkpoint, because a queue would cost memory.
   bool full() const { return storage_.full(); }
   /// Whether somebody waits for a write; see `storage::write_later`.
   enum class urgency : std::uint8_t { awaited, can_wait };

@@ -79,6 +79,7 @@ enum class kind : char {
 };
 
 /// The parts of a state are numbered from 0. Then come its receipts, and then the deltas that are set aside.
+/// If the receipts came last, a dead entry among these deltas would get in at the next start.
 inline constexpr std::uint64_t after_state = std::uint64_t{1} << 32;
 
 /// The origin under which a storage keeps a restore that is in none of its batches. No replica has this id.

@@ -14,6 +14,7 @@
 namespace hearsay::gossip {
 namespace {
 
+// Deltas from the future do not prevent a hash, or one wrong clock would stop all audits while it is ahead.
 bool can_hash(const object_table& objects) {
   const auto early = [](const set_aside_delta& each) { return each.reason == obstacle::future; };
   return !objects.incomplete().contains(gaps::unlisted()) &&

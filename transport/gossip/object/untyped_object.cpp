@@ -211,6 +211,7 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   const bool changed = own.delivered && add_changes_from(state_, *kept);
   if (changed && (state_.type().repairs || state_.type().sums)) return nullptr;
   // The new era can have the entries of an import, too. So those that others have removed are only left out.
+  // Their removals would hit the same entries of a later import. Tombstones of texts and maps stay.
   if (changed && as_imported) replace_removals(*kept, *as_imported);
   pending_.discarded |= changed;  // a key is gone if the value that has replaced the own one is erased
   const value_ptr rescued = rescues_ ? state_.rescue_from_erasure(*joined(*kept, content)) : nullptr;

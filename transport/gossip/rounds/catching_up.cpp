@@ -10,7 +10,8 @@ namespace hearsay::gossip {
 namespace {
 
 // See `source_facts::other::child`. The copy for the export of a shared folder is one, although it has a
-// disk.
+// disk. If that copy were a source, an export would make a new folder believe that it has the data of its
+// cluster.
 bool is_child(const peer& remote, const standing& said) {
   return is_own_process(remote) || (!said.has_disk && remote.endpoint.starts_with("out:"));
 }

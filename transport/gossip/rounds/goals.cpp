@@ -53,7 +53,8 @@ bool goals::reach(goal& wanted) const {
   while (!left.empty() && unlocked_batches(with_.origins, locked, left.back().origin) >= left.back().sequence)
     left.pop_back();
   const auto refused = [this](const auto& each) {
-    // An object may not fit until the program opens it.
+    // An object may not fit until the program opens it. If this node waited for it, no program could start on
+    // a folder that exceeds `options::set_aside_bytes`.
     const object_table::entry* const entry = with_.objects.find(each.first);
     if (role_rules(with_.options).opens_after_catching_up && (entry == nullptr || !entry->state) &&
         each.second.cause != gap_cause::early)

@@ -53,7 +53,8 @@ class joining {
   void on_other_goal();
   /// For an `options::mirror`: how many batches of this origin its program will see. The program reads
   /// nothing before the node has joined. If its keeper has brought the question (`via`), it has these
-  /// batches. They then become part of the goal, and all of them count.
+  /// batches. They then become part of the goal, and all of them count. Otherwise every write would wait
+  /// while a new process copies the data.
   std::uint64_t show(const version_vector::entry& batches, replica_id via);
   /// The result of the last `check`.
   bool done() const { return done_; }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // From which peers a node can catch up. This function has no side effects: `catching_up` gathers the facts,
-// and waits for the data. docs/internals/confirmations.md has the rules.
+// and waits for the data. docs/internals/confirmations.md gives an overview.
 #pragma once
 
 #include <vector>

@@ -15,8 +15,9 @@ namespace hearsay::gossip {
 
 /// After the clock of a machine is set back, its shared folder has stamps in the future, and all processes
 /// have to go on showing them. They cannot just accept every stamp, since their keeper also passes on the
-/// updates that it holds back. So the keeper tells them up to which stamp it accepts. They tell it the
-/// same, because one that was stopped follows the jump late, and may write with the old time before that.
+/// updates that it holds back, and one job with a fast clock would take all processes to the future. So the
+/// keeper tells them up to which stamp it accepts. They tell it the same, because one that was stopped
+/// follows the jump late, and may write with the old time before that.
 ///
 /// > A process of a folder accepts at least the stamps that its keeper has accepted.
 class folder_clock {

@@ -23,7 +23,8 @@ namespace hearsay::gossip {
 /// is the number of the era, which is above all that these can have counted to.
 class authors {
  public:
-  /// Without `takes_tickets`, the node writes to this object under its own id, even if it has a ticket.
+  /// Without `takes_tickets`, the node writes to this object under its own id, even if it has a ticket. That
+  /// is for a type that does not show its totals, whose deltas could bring back erased counts.
   explicit authors(bool takes_tickets) : takes_tickets_(takes_tickets) {}
 
   /// The author for an update of this writer.

@@ -55,10 +55,11 @@ class object_state {
   /// A budget for `merge` that leaves nothing.
   static constexpr std::size_t all_at_once = (std::numeric_limits<std::size_t>::max)();
 
-  /// Takes over the parts of a delta, and merges about `budget` bytes of all parts that are left. Neither
-  /// the program nor a listener sees the state before all are merged: a thread of the program that locks
-  /// the object earlier merges the rest itself. After the last part, the entries end whose deadline has
-  /// passed at `wall`, and the object adds the `receipt`.
+  /// Takes over the parts of a delta, and merges about `budget` bytes of all parts that are left. Neither the
+  /// program nor a listener sees the state before all are merged: a thread of the program that locks the
+  /// object earlier merges the rest itself. After the last part, the entries end whose deadline has passed at
+  /// `wall`, and the object adds the `receipt`. The program never sees such an entry, or an expired token
+  /// would be valid again after each restart.
   merged merge(decoded_parts parts, std::uint64_t wall, std::size_t budget = all_at_once,
                const causal_context& receipt = {});
   /// Says whether the next merges may answer with repairs, if `options::repair_merges` is on.
