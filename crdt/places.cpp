@@ -192,6 +192,7 @@ placement find_place(const siblings& all, std::size_t position, dot fresh) {
   // Elements that a writer inserts in a row stay close together, so that those of others do not come between
   // them.
   lean row = towards_later(before.inserted, after.inserted, fresh);
+  // At either end of the list, any neighbour from this writer continues a row. Inside, it has to be recent.
   const bool inside = position != 0 && position != all.count;
   if (row != lean::neither && inside &&
       !all.is_recent(row == lean::before ? before.inserted : after.inserted))

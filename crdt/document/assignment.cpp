@@ -254,7 +254,8 @@ void assignment::write_map(const target& to, const json* before, const json& val
 void assignment::claim(const target& to, json_kind kind) {
   const path_store::markers old = state_.markers_of(to.old, kind);
   if (old.bases.empty() && old.claims.empty()) return draft_.mark(to, kind);
-  // The base may be on its way, or an erase has taken it and no copy has brought a seal.
+  // The base may be on its way, or an erase has taken it and no copy has brought a seal. So one marker of the
+  // old claim stays as a *stand-in*, or nothing could show a later erase.
   if (old.bases.empty()) draft_.write_note(to, note::stand_in, tag_of(old.claims.front()));
   for (std::size_t i = old.bases.empty() ? 1 : 0; i < old.claims.size(); ++i) {
     // The claim of the creation stays, or an erase that overtakes this change would seem not to have seen it.

@@ -14,7 +14,7 @@
 namespace hearsay::detail {
 
 /// Turns the assignment of a value into changes of the nodes that are there. docs/internals/documents.md has
-/// the rules.
+/// the model.
 ///
 /// In all functions, `before` is what the program has read of the node. If it is null, the program has read
 /// what is there now.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // The copies with which a replica rescues a list, a text or a counter. docs/internals/documents.md has the
-// rules.
+// model.
 #pragma once
 
 #include <cstdint>
@@ -14,6 +14,7 @@ namespace hearsay::detail {
 
 /// A copy has a base of its own, its *seal*. The counter of a seal has this bit, which no replica reaches, 32
 /// bits of the hash of its path, and a byte for its *generation*: how often the content has been copied.
+/// Its writer is a hash of the first base.
 inline constexpr std::uint64_t seal_bit = std::uint64_t{1} << 40;
 /// A later copy gets no seal. This ends an exchange of copies and removals with a replica that never learns
 /// that its claim has gone.

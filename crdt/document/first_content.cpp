@@ -17,7 +17,8 @@ namespace {
 
 using nlohmann::json;
 
-// It has to rise whenever `draft::fill` would make other leaves or places of a value.
+// It has to rise whenever `draft::fill` would make other leaves or places of a value; a test has their bytes.
+// Otherwise two versions would write different leaves under one dot.
 constexpr std::uint64_t version = 1;
 // How often the same default or field can be erased and set again, before it gets the dots of its replica.
 constexpr std::uint64_t most_repeats = 16;
@@ -56,6 +57,7 @@ const nesting& first_content::where() {
 }
 
 bool first_content::has_room(derivation of) {
+  // If the keys that lead to the document have no hash, two values of a container would use the same dots.
   if (where().is > nesting::state::named) return false;
   const std::size_t there =
       count_derived(draft_.state_context(), of, where().is != nesting::state::outermost);
@@ -68,6 +70,7 @@ replica_id first_content::writer_for(const draft::target& at, std::uint64_t cont
 }
 
 // A writer that is used goes on behind the last repetition of which this replica has seen any dot.
+// So the new value is alive, and counts once for two replicas that both reset it.
 void first_content::write_as(replica_id writer, const draft::target& to, const json& value) {
   const std::uint64_t last = draft_.state_context().max(writer),
                       each = last == 0 ? 1 : draft_.dots_for(value);

@@ -137,6 +137,7 @@ class matcher {
     }
   }
 
+  // Matches two arrays, or two alike records, if they are elements whose predecessors have matched.
   // Records never match by their index alone: an edit would land on another one.
   void by_predecessors() {
     for (std::size_t j = 0; j < to_.size(); ++j) {

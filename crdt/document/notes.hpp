@@ -2,7 +2,7 @@
 //
 // A *note* says something about a node that its markers cannot say. It is an integer in an element of that
 // node which is never born, so all versions keep it, and none shows it. docs/internals/documents.md has the
-// rules.
+// model.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// What a replica writes after a merge. docs/internals/documents.md has the rules.
+// What a replica writes after a merge. docs/internals/documents.md has the model.
 #include <variant>
 
 #include <hearsay/document/detail/path_store.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Brings back what an erase takes from a concurrent `set`. docs/internals/documents.md has the rules.
+// Brings back what an erase takes from a concurrent `set`. docs/internals/documents.md has the model.
 #include <algorithm>
 #include <map>
 #include <set>
@@ -72,7 +72,8 @@ causal_context later_sums(const path_store::node& counter, const renaming& names
 
 using containers = std::set<std::pair<slot_number, json_kind>>;
 
-// The containers to which a delta brings first content that the state has erased before.
+// The containers to which a delta brings first content that the state has erased before. The replica
+// copies it out of the arriving delta. Later edits reach that copy when their writer learns of the erase.
 containers dead_on_arrival(const path_store& state, const causal_context& seen, const path_store& delta,
                            const causal_context& delta_seen) {
   containers found;
@@ -180,7 +181,7 @@ class rescuer {
 
   // A delta with that note has overtaken the erase of the counter, which would come too late for a copy. So
   // has a sweep that takes a live sum, because it removes only erased ones. Among several bases, nothing
-  // tells which of them that erase has seen.
+  // tells which of them that erase has seen. A sweep comes first if a process starts after an offline erase.
   bool assume_erased(slot_number counter) {
     const path_store::markers marked = state_.markers_of(counter, json_kind::counter);
     if (marked.claims.empty() || marked.bases.size() != 1) return false;
@@ -354,7 +355,8 @@ class rescuer {
   }
 
   // Replaces the lost bases with seals. Returns how often the content has to be renamed to get past all
-  // copies that somebody has removed.
+  // copies that somebody has removed. Otherwise a replica that was offline would make a copy whose dots are
+  // dead already.
   std::uint64_t seal(slot_number x, json_kind kind, const path_store::markers& marked, std::uint64_t salt) {
     std::map<replica_id, std::uint64_t> lost;
     std::uint64_t steps = 1;

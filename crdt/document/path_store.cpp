@@ -90,6 +90,8 @@ path_store::markers path_store::markers_of(slot_number x, json_kind kind) const 
       ++each;
     }
   }
+  // A stand-in does not count once the real base has arrived. Otherwise the erase of that base would cause no
+  // copy. The next `set` of another writer would cause one, and bring back the elements that it has removed.
   const auto stands_in = [&](dot each) { return is_stand_in(*this, x, each); };
   if (!std::ranges::all_of(found.bases, stands_in))
     found.bases.erase(std::remove_if(found.bases.begin(), found.bases.end(), stands_in), found.bases.end());
@@ -398,6 +400,7 @@ void path_store::collect(causal_context& removed, collection& how) {
       });
       removed.merge(gone);
       if (!here.more->sums.empty()) return;
+      // This note goes with the last sum.
       for_each_note(*this, x, note::lost_base, [&](dot which, std::uint64_t) { useless.push_back(which); });
     });
     for (const auto& [by, counter] : useless) {

@@ -54,7 +54,8 @@ void forget(document& state, const causal_context& dots) {
   causal_access::context(state) = state.context().minus(dots);
 }
 
-// The old content goes only when all new content is there.
+// The old content goes only when all new content is there, so that the change can be taken back without
+// memory.
 void merge_large(document& state, const document& delta) {
   const causal_context fresh = delta.context().minus(state.context()), old = delta.context().minus(fresh);
   try {
