@@ -178,6 +178,8 @@ class client::parts {
   bool is_deleted() const { return engine_.ban() == write_ban::deleted; }
   bool wants_to_dial() const { return online_ && !is_deleted() && !dialled_ && !fetching_; }
 
+  // The link may only be slow. So the wait gets up to 16 times as long with repeated silences, until a
+  // lasting connection answers a probe within a second.
   instant patience_ends(instant since) const {
     const duration patience = options_.servers.size() > 1 ? silence_time : 2 * answer_time;
     return since == instant::max() ? since : since + patience * (1 << std::min(silences_, 4U));
