@@ -2,6 +2,7 @@
 // One connection that carries the events of many pages. It runs in stream_worker.js, or else in a tab; see shared_stream.js.
 import { new_id, outcome_of, post, silence } from "./node_request.js";
 
+// A connection that carries no byte for this time is opened again.
 const longest_silence = 12_000;  // the node sends something at least every five seconds
 
 /**

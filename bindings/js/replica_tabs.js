@@ -73,6 +73,7 @@ class Slots {
 
   /** WebKit releases the locks of a page in its back/forward cache, so another page may be taking its slot over. */
   async come_back() {
+    // Version 0.4 removes a free slot in any case, so this page draws a new one.
     const driver = /** @type {Driver} */ (this.#driver), locked = Promise.all([this.#database.come_back(), this.#draw_slot()]);
     driver.save_again();
     await locked;

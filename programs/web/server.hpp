@@ -23,6 +23,7 @@ struct server_options {
   std::size_t waiting = 64;            ///< maximum number of accepted connections that wait for a thread
   std::size_t threads = 32;            ///< in addition to one per page
   /// The header Content-Security-Policy, or empty for none.
+  /// The default allows inline styles, because editors need them.
   std::string policy =
       "default-src 'none'; style-src 'self' 'unsafe-inline'; script-src 'self'; worker-src 'self'; "
       "connect-src 'self'; img-src 'self' data: blob:; font-src 'self' data:; media-src 'self' data: blob:; "
