@@ -11,7 +11,8 @@ namespace hearsay {
 
 /// The options of `shared::watch`.
 struct watch_options {
-  /// True: each entry also has its old value. The subscription then keeps a copy of all entries.
+  /// True: each entry also has its old value. The subscription then keeps a copy of all entries. A call with
+  /// `news::again` then also lists the removed keys.
   bool old = false;
 };
 
@@ -25,6 +26,10 @@ struct watch_options {
 /// | `counter_map` | a key | its total |
 /// | `list` | the id of an element | the element |
 /// | `record`, `product` | the index of a field | a `std::variant` that holds the field under this index |
+///
+/// A value of an `or_map<K, V>` is a read-only copy of the type `V::contents`. A field always has a value,
+/// even if it is empty. A key of a `counter_map` is left out while concurrent changes keep its total beyond
+/// 64 bits. A listener can receive the removal of a key that it never saw.
 template <class T>
 struct news {
   using key_type = typename detail::keyed<T>::key;      ///< see above
@@ -39,6 +44,8 @@ struct news {
   };
 
   /// True if `entries` has all entries of the object, so that the listener has to drop those that it had.
+  /// That is so in the first call, after `node::erase`, after the listener has thrown, and after it has
+  /// fallen far behind. The node copies these entries in one `read`.
   bool again = false;
   /// The entries in the order of their keys. A list has the erased elements first, and then the others by
   /// ascending position: remove all these ids from your copy, and then insert the elements in this order.

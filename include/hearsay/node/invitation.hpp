@@ -41,6 +41,9 @@ struct invitation {
 /// is `node_options::cluster_key`. The endpoints are those of up to three members that can be dialled,
 /// `inviting` first. Throws `std::logic_error` without that option, `std::invalid_argument` if the cluster
 /// key does not trust `inviting`, and `std::runtime_error` if no member has an address.
+///
+/// The time counts from the clock of `inviting`. If two nodes use the invitation on two sides of a partition,
+/// only the one whose clock showed the earlier time stays.
 invitation invite(node& inviting, const key_pair& cluster,
                   std::chrono::seconds valid = std::chrono::hours(1));
 

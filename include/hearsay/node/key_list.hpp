@@ -94,7 +94,8 @@ class key_list {
   key_list invite(replica& by, const key_pair& cluster, const public_key& invited,
                   std::chrono::seconds valid);
   /// Trusts `fresh` instead of `old`. An invitation ends at once. The key of a node stays valid until the new
-  /// one revokes it, which a node with `node_options::cluster_key` does at its start.
+  /// one revokes it, which a node with `node_options::cluster_key` does at its start. At a node that has this
+  /// change, a seed with the old key in its options also stands for the new key.
   key_list replace(replica& by, const key_pair& old, const key_pair& fresh, const std::string& name);
   /// Ends the trust in a key for ever. If the cluster key revokes the key of a node, this includes all keys
   /// that the node has had or will have. The only other key that can revoke `key` is the one that replaced

@@ -45,30 +45,40 @@ std::uint64_t discard_mark(const node& of, const std::string& name);
 /// One thread owns the sockets and runs the protocol. Listeners and callbacks run on other threads. Any
 /// thread may call any member function, and so may listeners, callbacks, and the functions that are passed to
 /// `shared::update` and `read`. Only `sync` and `export_to` throw there. Each start creates a new replica
-/// with a new id, unless `node_options::keep_writer` is set.
+/// with a new id, unless `node_options::keep_writer` is set. `id`, `endpoint` and `error` return at once.
+/// Most other functions wait some milliseconds for the node's thread.
+///
+/// The node's thread handles no signals. Of the program's code, it runs only the data types and the functions
+/// in the options `time` and `gossip`.
 ///
 /// After a `fork`, the node runs in the parent only. In the child, handles still read their copies, and
 /// destructors and `stop` do nothing. Everything else throws `std::logic_error`. The child can create a node
-/// of its own.
+/// of its own. The child keeps none of the node's sockets open, except a connection that is just being
+/// established. `fork` waits up to 100 ms for running updates and reads. The child cannot read an object that
+/// was still in use after that time.
 class node {
  public:
   /// Binds `options.listen` and starts the node. Throws `std::invalid_argument` for invalid options, such as
   /// an endpoint that other machines can reach (see `node_options::allow_insecure_network`). Throws
   /// `std::runtime_error` if the endpoint cannot be bound, if `data_dir` is in use or cannot be created, or
-  /// if libzmq is older than 4.3.3.
+  /// if libzmq is older than 4.3.3. The constructor and `set_online` also throw `std::runtime_error` if they
+  /// find fewer than 20 free file descriptors.
   explicit node(node_options options = {});
   node(const node&) = delete;
   node& operator=(const node&) = delete;
   /// Stops the node and waits for running listeners and callbacks. If one of them destroys the node, the
   /// destructor waits for the others only. Handles and their objects stay usable. A running member without
-  /// `node_options::data_dir` also announces that it has left, if a peer takes its last updates.
+  /// `node_options::data_dir` also announces that it has left, if a peer takes its last updates. A global
+  /// node stays usable until its own destructor runs, also from `atexit` and from the destructors of other
+  /// globals.
   ~node();
 
   /// Returns the object with this name and type, and creates it if there is none. Every node that opens the
   /// object holds a copy of it. Objects with the same name and different types are separate objects, and the
   /// event `type_conflict` reports them. Waits for the node's thread. Throws `std::invalid_argument` if the
   /// name is empty or longer than `gossip.max_name_bytes`, and `std::length_error` if `gossip.max_objects`
-  /// objects are open already.
+  /// objects are open already. The first call decodes what the node has kept for the object, while all other
+  /// objects go on.
   template <crdt T>
   shared<T> open(const std::string& name) {
     return shared<T>(core_,
@@ -116,7 +126,7 @@ class node {
   /// and their objects continue without content. The other nodes get the event `erased`. If one of them
   /// has to discard an update that this node had not seen, its `sync` throws `gossip::discarded_error` once,
   /// or its `leave` returns false. Throws `std::invalid_argument` for a name that is empty, too long, or
-  /// begins with "hearsay.".
+  /// begins with "hearsay.". A running update or read finishes with the old content.
   void erase(const std::string& name);
 
   /// What each node publishes about itself at the moment, such as its cursor. Nodes that use the same name
@@ -128,6 +138,7 @@ class node {
 
   /// The id by which peers know this node. It can change; see `gossip::engine::renew_identity`. Updates can
   /// have another one, `me.author()`, since a node may continue the writer id of a process that has ended.
+  /// Ids do not last, so recognize nodes by their name.
   replica_id id() const;
   /// The endpoint at which other nodes reach this node. It can change; see `node_options::advertise`. The
   /// reference stays valid and keeps its value. An endpoint that begins with `out:` cannot be dialled.
@@ -142,7 +153,8 @@ class node {
   /// the node knows already. Updates go on meanwhile.
   node_status status(time_limit patience = std::chrono::milliseconds(250)) const;
   /// The objects that have content, in the order of their names, whether this node has opened them or not.
-  /// Objects whose name begins with "hearsay." belong to the library.
+  /// Objects whose name begins with "hearsay." belong to the library. The `type` of an object is empty if no
+  /// peer has sent the name of that type yet.
   std::vector<gossip::object_info> objects() const;
   /// @name Members, with the option `name` or `gossip.members`; see docs/internals/membership.md
   /// @{
@@ -225,7 +237,8 @@ class node {
   /// fails, and `std::logic_error` without `node_options::data_dir`. If an object is incomplete, or the bytes
   /// of a file are missing or damaged here, it writes all the rest, and then throws `gossip::storage_error`.
   /// So it does if the node's disk is full. Only the owner of the file can read it. The log names the members
-  /// that do not answer, since they may have later writes.
+  /// that do not answer, since they may have later writes. It also throws `gossip::storage_error` if the file
+  /// exists, or cannot be written. The files of a set that this node has not opened count as missing.
   void export_to(const std::string& file) const;
   /// Merges the objects in such a file. They keep what they have, and elements that were removed since the
   /// export stay removed. Leaves out the objects of hearsay itself, whose names begin with "hearsay.", such
@@ -249,7 +262,7 @@ class node {
   /// relies on its objects, and a short-lived one before its first update, so that it can continue the writer
   /// id of an earlier process.
   /// Returns false if nothing has arrived for the time `quiet`, for example because no peer answers, or after
-  /// the time `most`.
+  /// the time `most`. A node without peers gets false. After one success, it returns true at once.
   bool catch_up(time_limit quiet, time_limit most = std::chrono::minutes(1)) const;
 
   /// @name Waiting without a thread; see docs/guide/event-loops.md
@@ -261,6 +274,11 @@ class node {
   /// destructor may make the call. If it has stopped already, these functions do. They throw, and never call
   /// `done`, only for a mistake of the program: a `std::logic_error` of the blocking form, or a
   /// `std::length_error` if 100,000 callbacks are waiting.
+  ///
+  /// The callbacks run one after the other, in the order in which their waits end, so one that blocks delays
+  /// the others. Each is destroyed after its call. When the node stops, all waits end, and a `sync` can
+  /// report fewer copies than there are. If `done` then calls `sync` again after each failure, these calls
+  /// nest, and the 17th throws `std::logic_error`.
   /// @{
 
   /// Like `sync()`. The argument of `done` is null if the updates are saved.
@@ -309,7 +327,8 @@ class node {
   /// Then waits at most `stop_timeout` again for listeners and callbacks to process what is left for them,
   /// and destroys them. None of them is called after `stop`. A call that blocks may still be running; its
   /// function is destroyed when it returns. Only callbacks of `sync` and `catch_up` still follow such a call.
-  /// `stop` may be called repeatedly and by several threads.
+  /// `stop` may be called repeatedly and by several threads. Later updates are neither saved nor sent, and
+  /// `sync()` throws `gossip::storage_error` after such an update.
   void stop() noexcept;
   /// The exception that ended the node's thread before `stop`, or null. It was also logged. The node then
   /// behaves as after `stop`.

@@ -49,13 +49,17 @@ struct node_options {
 
   /// The folder in which this node keeps its state. A new one is accessible to this user only. Only one
   /// process can use it; see `shared_dir`. Empty: the state is lost when the process ends. See `node::sync`.
+  ///
+  /// The constructor throws while another process uses the folder, also after that process has copied the
+  /// folder. It also throws if a node with a key or a secret has used the folder, and this node has neither,
+  /// or if the folder has a newer format, which the message names.
   std::string data_dir{};
   /// The size of updates that may wait for the disk, in bytes. Beyond it, `shared::update` waits.
   std::size_t unsaved_bytes = std::size_t{16} << 20;
 
   /// The endpoint on which this node receives. The port `*` stands for any free port. A node to which others
   /// reconnect should have a fixed port below 32768, because the system uses the ports above for outgoing
-  /// connections.
+  /// connections. A node that dials such a port can even reach itself, and then closes that connection.
   std::string listen = "tcp://127.0.0.1:*";
   /// The endpoint at which other nodes reach this node, without its key. Empty: `listen` with its port filled
   /// in. If `listen` is `tcp://0.0.0.0:PORT` or `tcp://[::]:PORT`, the node chooses one of the machine's
@@ -127,7 +131,7 @@ struct node_options {
   /// @}
 
   /// Receives each line of the log, without a line break. If it is empty, the log goes to standard error.
-  /// Exceptions are ignored.
+  /// Exceptions are ignored. Control characters are escaped.
   ///
   /// `log` and `on_event` are called outside the node's thread. Each gets its items in order, one at a time.
   /// They may be slow, and may use the node like any other thread.

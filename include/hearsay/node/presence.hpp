@@ -53,7 +53,7 @@ template <class T>
 class presence {
  public:
   /// Publishes the value of this node. Throws `std::length_error` if it is encoded in more than
-  /// `gossip::options::presence_bytes`.
+  /// `gossip::options::presence_bytes`. Other nodes skip values that follow each other within 15 ms.
   void set(const T& value) const { topic_.publish(wire::encode(value)); }
   /// Withdraws the value of this node.
   void clear() const { topic_.publish(std::nullopt); }

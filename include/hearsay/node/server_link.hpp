@@ -20,7 +20,8 @@ struct uplink_needs;
 class server_link {
  public:
   /// Returns a token that is valid now. The node calls it on a thread of its own: before it first connects,
-  /// and again before each token expires. If it throws, the node tries again later.
+  /// and again before each token expires. If it throws, the node tries again later. The node also calls it
+  /// after a refusal.
   using token_source = std::function<std::string()>;
 
   /// No server.

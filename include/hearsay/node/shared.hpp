@@ -64,6 +64,10 @@ struct handle_access {
 /// are merged afterwards. Code that locks two objects has to lock them in the same order everywhere.
 /// Listeners hold no lock.
 ///
+/// A read or an update also waits for the rest of a large update that is being merged, and for up to 10 ms if
+/// the node's thread needs the object. A thread that has waited for 10 ms goes before those that come later.
+/// A running update keeps the node from sending earlier ones.
+///
 /// A handle keeps its object alive. After `node::stop` it still reads and updates the local copy, but sends
 /// nothing.
 template <crdt T>
@@ -117,7 +121,10 @@ class shared {
 
   /// @name Reading
   /// All of these return copies of one moment. So a result stays as it is while others write. Those that take
-  /// constant time usually do not wait for a running `read` (docs/guide/node.md, Threads).
+  /// constant time usually do not wait for a running `read`. They do wait if that `read` has made an update,
+  /// or if the object was erased meanwhile. They also wait for a `product`, and for a type that is or
+  /// contains a class with your own serialization functions, because the const functions of that class might
+  /// fill a cache.
   /// @{
 
   /// The result of `T::value()`, or a copy of the state if `T` has no such member.
@@ -223,6 +230,10 @@ class shared {
   /// and its node, and may stop or destroy both. An exception becomes the event `listener_failed`, and the
   /// next call has all entries. The first call may come before `watch` has returned. No call begins after
   /// `node::stop`, which also destroys the listener.
+  ///
+  /// The threads of listeners end after five idle seconds. A listener waits for a running update or read of
+  /// its object. After a call for 16 updates or more, it rests for up to a millisecond, so that it does not
+  /// slow down a busy writer.
   template <class Listen>
   [[nodiscard]] subscription watch(Listen listen, watch_options options = {}) const {
     static_assert(detail::has_keys<T>,
