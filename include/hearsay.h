@@ -12,7 +12,8 @@
  * function keeps a pointer that you pass. Results are copies: pass each to hearsay_free.
  *
  * **Errors.** A function that returns another status than HEARSAY_OK has changed no object, and has set its
- * results to null or 0. hearsay_error has the reason.
+ * results to null or 0. hearsay_error has the reason. Null pointers and objects of the wrong kind are errors,
+ * not crashes. Closing, stopping or freeing null does nothing.
  *
  * **Threads.** Any thread may call any function, except with a handle that is being closed. The library never
  * calls your code.
@@ -33,7 +34,8 @@ extern "C" {
 /** @name Constants
  *  @{ */
 
-/** Rises whenever a release adds a function, a number or an option. No release removes or changes one. */
+/** Rises whenever a release adds a function, a number, an option or a member of a JSON result.
+ *  No release removes or changes one. */
 #define HEARSAY_ABI 4
 
 /** As a size: the bytes end before the first zero. */
@@ -177,7 +179,11 @@ hearsay_status hearsay_node_set_token(hearsay_node* node, const char* token);
 hearsay_status hearsay_node_erase(hearsay_node* node, const char* name);
 /** Waits until `copies` members, this one included, have the updates that this node has made so far. A member
  *  with a data folder counts when they are on its disk. With "shared_dir", the folder is one member, and the
- * call also waits until all its processes show the updates. */
+ *  call also waits until all its processes show the updates.
+ *
+ *  Returns HEARSAY_STORAGE once if another node has erased or restored an object without having seen an
+ *  update. The message then begins with "erased: " and names the object, and the folder still works.
+ *  Without this call, hearsay_node_leave returns HEARSAY_TIMEOUT instead. */
 hearsay_status hearsay_node_sync(hearsay_node* node, size_t copies, int64_t timeout_ms);
 /** Waits until this node has the data of a peer that has caught up itself. That peer can lack the latest
  *  writes of others. Gives up when nothing arrives for `quiet_ms`. */
@@ -327,7 +333,7 @@ hearsay_status hearsay_query(hearsay_object* object, const char* question, char*
 /** Watches an object. Each item is like {"all": false, "values": {"ann": 2, "bob": null}}, where null means
  *  that the key is gone. If "all" is true, as in the first item, the keys that are not listed are gone, too.
  *  A counter, a text and a tree have the one key "value". A document has a JSON Patch as "patch" in the place
- * of "values". Changes merge while they wait. */
+ * of "values". Changes merge while they wait. The first item arrives a moment later. */
 hearsay_status hearsay_watch_object(hearsay_object* object, hearsay_watch** watch);
 /** Like hearsay_watch_object for a tree, with only the items that have changed. Their ids are the keys, and
  *  each value is like {"parent": "root", "order": "80...", "value": {}}. Siblings ascend by their "order". */

@@ -13,6 +13,15 @@ export interface Options {
 /**
  * Lets one view of ProseMirror edit a text of a space, with the cursors of the others and the keys for undo. The text replaces the view's own
  * document, and its history that of prosemirror-history. `EditorState.create` throws a TypeError if the schema has a node that a text cannot hold.
+ * The error names the node. These are the cases:
+ *
+ * - an inline node with content, such as the footnotes of ProseMirror's example;
+ * - a textblock that restricts the number or the order of its inline nodes;
+ * - a node that allows marks on its blocks;
+ * - a top node with attributes or with inline content;
+ * - a schema without a textblock that needs no attributes;
+ * - a table without the roles of `prosemirror-tables` for rows and cells;
+ * - a mark whose name has a space or begins with `@`.
  */
 export function shared(text: Text, options?: Options): Plugin;
 

@@ -59,7 +59,12 @@ export interface Options {
   user?: string;
   /** What others see at the cursor of this person. The default is `user`. A function is called for each `select` of a text. */
   name?: string | (() => string);
-  /** In Node.js: where to keep the copy. Without it, the copy is only in memory. */
+  /**
+   * In Node.js: where to keep the copy. Without it, the copy is only in memory. If somebody removes the
+   * folder or overwrites its files while the space is open, the next write, `keep` or `close` saves
+   * everything again. If it was removed or emptied, and has other content by then, the replica leaves that
+   * alone, keeps no more changes, and says so in `status.problem`.
+   */
   folder?: string;
   /** In a browser: asks it not to evict the data of this site. Firefox asks the person. */
   persist?: boolean;
@@ -86,7 +91,10 @@ export interface Status {
   readonly ready: boolean;
   /** False if the last token only allows to read, and after the end of the space. True until the first token. */
   readonly may_write: boolean;
-  /** Why changes cannot reach the storage or the server at the moment. The replica keeps trying. */
+  /**
+   * Why changes cannot reach the storage or the server at the moment. The replica keeps trying,
+   * with pauses of up to a minute.
+   */
   readonly problem: string | undefined;
 }
 
@@ -161,7 +169,10 @@ export interface Space extends Emits<{
 /** A type whose parts cannot be changed. */
 export type Immutable<Value> = Value extends object ? { readonly [Key in keyof Value]: Immutable<Value[Key]> } : Value;
 
-/** What all objects have in common. A write shows at once, with the event "change", or it throws and changes nothing. */
+/**
+ * What all objects have in common. A write shows at once, with the event "change", or it throws and changes
+ * nothing. The error is a TypeError or a RangeError, or `Forbidden`.
+ */
 export interface SharedObject {
   /** The name of this object within its space. */
   readonly name: string;
@@ -242,7 +253,11 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   /** `patch` turns the value of the last event into the new one. */
   change: CustomEvent<{ patch: Operation[]; own: boolean }>;
 }> {
-  /** Each change makes a new value, which shares all other parts with the old one. */
+  /**
+   * Each change makes a new value, which shares all other parts with the old one. Changing it in place does
+   * not reach the replica, but other readers in the page see it. Within `update`, each read of `value` looks
+   * at the whole document, so read it once before a loop, or use `get`.
+   */
   readonly value: Immutable<Value>;
   /** The part of `value` at a path, or undefined. If you change it in place, the next call returns the stored value again. */
   get(path?: string): any;
@@ -264,6 +279,7 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
    * Replaces a value, or adds a key. A path that ends with "/-" appends to a list, and creates it. A text or a counter keeps its kind.
    * Missing parents become objects. But until the space is `ready`, a number up to 999 below a missing parent throws a RangeError: the parent may be a
    * list that has not arrived yet.
+   * If such a number is meant as a key, create the parent first with `set_default`.
    */
   set(path: string, value: unknown): void;
   /**
@@ -286,6 +302,9 @@ export interface JsonDocument<Value> extends SharedObject, Emits<{
   /**
    * The text at a path, for an editor. It stays with its element, which has to exist. The first edit creates it, or makes it out of the string there.
    * Its `undo` is that of the document, which from now on remembers as with `{ undo: true }`.
+   * Throws a RangeError if the element is not there. A plain string shows cursors only after its first edit.
+   * Once the element is deleted, the text reads as "", and an edit throws. Undo brings back a copy with a new
+   * path.
    */
   text(path: string): PlainText & SharedObject;
 
@@ -314,7 +333,11 @@ export interface Text extends EditedText, SharedObject {
    */
   track(listener: (changes: TextChange[]) => void): () => void;
 
-  /** Ends a step of undo. So do a pause of a second and a mark that does not join. All writes of an `update` are undone together. */
+  /**
+   * Ends a step of undo. So do a pause of a second and a mark that does not join. All writes of an `update`
+   * are undone together. A pause while an input method is open does not count. Undo leaves the marks that
+   * others have written since.
+   */
   end_step(): void;
   /** Whether there is a step for `undo`. */
   readonly can_undo: boolean;

@@ -85,7 +85,10 @@ export interface EditedText extends PlainText {
   unmark(from: number, to: number, name: string, options?: { joins?: boolean }): void;
 }
 
-/** The text of a node. The page keeps each edit and mark until the node has it. */
+/**
+ * The text of a node. The page keeps each edit and mark until the node has it. A page may open, bind, unbind
+ * and close it in any order.
+ */
 export interface Text extends EditedText {
   /** How many characters the text can have. */
   readonly most: number;

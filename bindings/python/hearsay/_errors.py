@@ -3,7 +3,17 @@
 
 
 class Error(Exception):
-    """The base of hearsay's own exceptions. Wrong arguments raise TypeError, ValueError, KeyError and so on."""
+    """The base of hearsay's own exceptions. The package also raises those of Python:
+
+    - TypeError, KeyError, IndexError: as for the types of Python.
+    - LookupError: an element of a document or an item of a tree is gone.
+    - TimeoutError: `sync`, or `get` of a stream, has waited in vain.
+    - ValueError: a wrong option, or a string or name that is too long.
+    - OverflowError: a count beyond 64 bits.
+    - OSError: a port, a file or a data folder cannot be opened.
+    - PermissionError: a write to a space that the node may only read.
+    - RuntimeError: the node lacks an option that the call needs.
+    """
 
     __module__ = "hearsay"
 

@@ -270,9 +270,10 @@ class Node:
         self._link.running().sync(copies if isinstance(copies, int) else 0, timeout_ms(timeout))
 
     def catch_up(self, quiet: Seconds = 2, timeout: Seconds | None = None) -> bool:
-        """Waits until this node has all that its first peer had. Returns False if nothing has arrived for the time `quiet`.
+        """Waits until this node has the data of a peer that has caught up itself.
 
-        It also returns False after `timeout`. See docs/guide/node.md#wait-for-data.
+        Returns False if nothing has arrived for the time `quiet`, or after `timeout`.
+        See docs/guide/node.md#wait-for-data.
         """
         return self._call(_native.node_catch_up, timeout_ms(quiet), timeout_ms(timeout))
 
@@ -296,7 +297,10 @@ class Node:
         return self._link.close(leaving=True)
 
     def close(self) -> None:
-        """Ends listeners and streams, and saves the last updates or hands them over. Objects can still be read afterwards."""
+        """Ends listeners and streams, and saves the last updates or hands them over. Objects can still be read afterwards.
+
+        It waits up to 5 s for listeners that are running.
+        """
         self._link.close()
 
     @property

@@ -110,7 +110,11 @@ class _Container(Parent):
 
     @contextlib.contextmanager
     def edit(self) -> Iterator[Any]:
-        """For `with`: returns a plain copy, whose changes become one update at the end. After an exception, nothing changes."""
+        """For `with`: returns a plain copy, whose changes become one update at the end. After an exception, nothing changes.
+
+        If somebody erases a record during the block, the assignments to its fields are dropped. If the block
+        has inserted into a list of that record or reordered one, it raises LookupError, and changes nothing.
+        """
         draft = Draft.of(self._holder)
         yield draft.value
         if operations := list(draft.operations()):
@@ -142,6 +146,10 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
     """A dict within a document. It always shows the current content, and writes to the document.
 
     Its keys are sorted. It has no operator `|`.
+
+    It stays with its element while others insert. If you replace or erase it, it keeps its old content and
+    leaves the document. If another node erases its element, it raises LookupError. If another node erases its
+    key, a write creates the key again.
     """
 
     def __getitem__(self, key: str) -> Any:
@@ -213,7 +221,7 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
 class DocumentList(_Container, MutableSequence[Any]):
     """A list within a document. It always shows the current content, and writes to the document.
 
-    It has no operator `+`, and its slices cannot be assigned.
+    It has no operator `+`, and its slices cannot be assigned. It follows its element as a `DocumentMap` does.
     """
 
     _shifts = 0  # how often this process has given elements other indexes

@@ -29,6 +29,9 @@ namespace hearsay {
 ///
 /// Undoing the insertion of an element erases it with all that is in it. An erased element returns as a copy
 /// with a new id. So if two people erase the same one and both undo that, it is there twice.
+///
+/// A history drops its steps when it notices that the whole object was erased. It can miss that only if its
+/// user has never added anything to the document.
 class document_history {
  public:
   /// The type of values and patches.
