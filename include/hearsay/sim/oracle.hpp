@@ -76,7 +76,10 @@ struct oracle_counts {
 ///     });
 ///     for (const std::uint64_t seed : hearsay::sim::seeds(200, 20'000)) oracle.run(seed);
 ///
-/// Each seed draws up to three of the objects, and its own sizes, limits, links and faults.
+/// Each seed draws up to three of the objects, and its own sizes, limits, links and faults. It has 3 to 5
+/// nodes, and absences of up to 90 days. If a type has no member `part`, the engine cannot split its states,
+/// so storms with that type keep the default `update_bytes`. Storms do not cover a time in `keep_removals`,
+/// imports, nodes of version 0.2, single values that are too large for a frame, or meaningless frames.
 ///
 /// The oracle relaxes the checks in these situations:
 ///
