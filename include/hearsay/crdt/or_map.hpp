@@ -132,6 +132,9 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// also return the delta of the value. It has to if `V` is a type of your own that does not report its
   /// changes; see hearsay::report.) A record with `required` members that is not in the map is created as by
   /// `put`. The value is built in its final place, in the map and in the delta, which halves the time.
+  ///
+  /// While `f` runs, the map may show this value as an empty one, and assigning or encoding the map throws
+  /// std::logic_error, too. The same holds for a list, a tree, a record and a `lexicographic`.
   template <class F>
   or_map update([[maybe_unused]] replica& by, K key, F&& f) {
     if constexpr (detail::has_required<V>) {  // a new record must not inherit the remains of an erased one
@@ -180,6 +183,9 @@ class or_map : public causal<or_map<K, V>, or_map_contents<K, V>> {
   /// A copy of a value as a state of its own, which has seen all that the map has seen. Use it to compare a
   /// value with an older copy, or to merge it into one, as text::apply does. You can also edit it, and merge
   /// it back in an `update` of the same key. O(m) for a value with m dots, plus the number of writers.
+  ///
+  /// Assigning or returning the edited copy works, too, but an assignment throws if the value has changed
+  /// since the copy. `put` refuses a copy with content.
   V copy(const K& key) const {
     const V* value = this->store_.get(key);
     V out = value == nullptr ? V() : *value;

@@ -79,6 +79,9 @@ struct same_in_every_version {
 /// - plain structs of these, which have no constructors, private members, base classes or C arrays. They are
 ///   compared member by member.
 ///
+/// All of these can be printed. Enums print as numbers. Local times of std::chrono qualify, too. Repeated
+/// separators of a path are stored as one.
+///
 /// Any other class needs a `<=>` that returns std::strong_ordering, as a defaulted one does, and functions
 /// for cereal. Equal values must be equal everywhere, and cereal must save them as equal bytes. Neither
 /// comparing nor saving them may throw. hearsay also does both while it undoes a change, where an exception
