@@ -296,6 +296,7 @@ leave_facts delivery::facts_of_leave(const std::vector<replica_id>& heirs, bool 
   std::vector<replica_id> holding;
   for (const replica_id who : heirs) {
     // It is no copy of all that this node has, so waiting for it is in vain.
+    // Otherwise one full disk would keep all members from leaving.
     if (with_.holders.has_expired_early(who) || with_.holders.of(who).cannot_save) continue;
     const bool holds = with_.holders.holds(who, *my.own);
     if (holds) holding.push_back(who);

@@ -94,6 +94,7 @@ bool direct_writes::enter_era(const object_key& key, replica_id by, instant now,
   const std::uint64_t discards = with_.discards.count();
   const bool current = with_.erased.enter_era(key, by, now, told, content);
   // A checkpoint may come too late. The next process would then discard, and report, the same writes again.
+  // After a crash, a write of this node would also begin the era of a restore without its content.
   if (current && with_.recorder && (!content.empty() || with_.discards.count() != discards)) {
     save_erasure(key.name, content, now);
   } else {

@@ -10,7 +10,7 @@
 #include <hearsay/crdt/dot.hpp>
 
 /// A *derived writer* is no replica. Its id is a hash of what it writes, so replicas that write the same make
-/// the same events, which count once. docs/internals/documents.md has the rules.
+/// the same events, which count once. docs/internals/documents.md has the model.
 ///
 /// > The hashes and the ids are part of the format. Replicas of all versions have to agree on them.
 namespace hearsay::detail {

@@ -13,7 +13,7 @@
 
 /// The *places* by which lists, trees and documents order their elements. A place is a fraction between 0 and
 /// 1 with digits of 64 bits. In memory it is a string, whose order is that of the fractions.
-/// docs/internals/places.md has the rules.
+/// docs/internals/places.md has the model.
 namespace hearsay::detail {
 
 /// The most digits of a place.
