@@ -31,6 +31,14 @@ struct seeded : members {
     own.seeds = std::move(seeds);
     restart_without_disk(job, own);
   }
+  /// Starts a process of the folder of a node without seeds, which then catches up with that process.
+  void start_worker(std::size_t i, std::size_t keeper) {
+    gossip::options own = options;
+    own.seeds = {name(keeper)};
+    own.mirror = true;
+    restart_without_disk(i, own);
+    REQUIRE((catches_up(keeper, 1s) && catches_up(i, 1s)));
+  }
   /// Does what a transport does if nobody listens at a seed.
   void refuse_connections() {
     for (std::size_t from = 0; from < size(); ++from) {
@@ -43,6 +51,49 @@ struct seeded : members {
     return run_until(now() + most, [&] { return (*this)[i].caught_up(); });
   }
 };
+
+TEST_CASE("a node that has caught up with its own worker catches up again with its first seed") {
+  seeded all;
+  all.options.seeds.clear();
+  all.restart(1, all.options);
+  all.write(1, set, 1);
+  all.restart(0, all.options);
+  all.start_worker(seeded::job, 0);
+  SECTION("at an address") {}
+  SECTION("after its own address") {
+    all[0].add_peer(members::name(0), all.now());
+    REQUIRE(all.catches_up(0, 1s));
+  }
+  SECTION("after another new machine") {
+    all.add(gossip::options());
+    all.restart(2, all.options);
+    all.start_worker(4, 2);
+    all[0].add_peer(members::name(2), all.now());
+    REQUIRE(all.catches_up(0, 1s));
+  }
+  SECTION("whose name takes time to resolve") {
+    all[0].resolving_seeds(true);
+    CHECK_FALSE(all.catches_up(0, 5s));
+  }
+  all[0].add_peer(members::name(1), all.now());
+  all[0].resolving_seeds(false);
+  REQUIRE(all.catches_up(0, 1s));
+  CHECK(all.read(0, set) == token_set{1});
+}
+
+TEST_CASE("a node needs all its seeds if these have caught up only with their own workers") {
+  seeded all;
+  all.options.seeds.clear();
+  all.add(gossip::options());
+  for (std::size_t i = 0; i < 2; ++i) all.restart(i, all.options), all.start_worker(3 + i, i);
+  all.write(0, set, 1);
+  all.run_for(1s);
+  all.set(0, 2, {.latency_min = 300ms, .latency_max = 300ms});
+  all.options.seeds = {members::name(0), members::name(1)};
+  all.restart(2, all.options);
+  REQUIRE(all.catches_up(2, 10s));
+  CHECK(all.read(2, set) == token_set{1});
+}
 
 TEST_CASE("an empty node that misses most seeds gets ready, but nobody catches up with it") {
   seeded all;

@@ -174,12 +174,16 @@ void folders::add_seeds_late() {
   options_.seeds = seeds;
   require(run(1min, [&] { return worker.node->caught_up(); }), "a folder without seeds does not catch up");
   note(worker.name, "adds the first seed");
+  for (const std::string& each : {keeper.name, processes.front().name}) {
+    keeper.node->add_peer(each, now());
+    run(draw.up_to(5s), [&] { return keeper.node->caught_up(); });
+  }
+  network.heal();
+  // See `shared_folder::follow_seeds`.
+  require(run(15min, [&] { return keeper.node->caught_up(); }), "a keeper does not catch up with its seed");
+  worker.node->reconnect(now());
   worker.opens = true;
-  worker.node->expect_seeds();
   catch_up(worker);
-  run(draw.up_to(200ms));  // until the keeper looks at the folder
-  for (const std::string& each : seeds) keeper.node->add_peer(each, now());
-  run(draw.up_to(10s));
   settle();
 }
 

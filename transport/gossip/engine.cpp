@@ -260,18 +260,15 @@ export_wait engine::prepare_export(instant now) {
 void engine::add_peer(const std::string& endpoint, instant now) { set_seed(endpoint, {endpoint}, now); }
 
 void engine::set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now) {
+  if (!parts_->seeds.contains(seed)) parts_->catching_up.on_new_seed();
   parts_->seeds.set(seed, std::move(endpoints), now);
-  parts_->catching_up.reconsider();
   parts_->catching_up.tick(now);
 }
 
-void engine::expect_seeds() {
-  assert(role_rules(options_).has_keeper);
-  parts_->catching_up.expect_seeds();
-}
-
 void engine::resolving_seeds(bool resolving) {
-  if (parts_->seeds.set_resolving(resolving)) parts_->catching_up.reconsider();
+  if (!parts_->seeds.set_resolving(resolving)) return;
+  if (resolving) parts_->catching_up.on_new_seed();
+  parts_->catching_up.reconsider();
 }
 
 void engine::reached(const std::string& endpoint, replica_id who, instant now) {

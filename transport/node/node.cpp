@@ -219,11 +219,11 @@ void node::forget(const std::string& name) {
 }
 
 bool node::catch_up(time_limit quiet, time_limit most) const {
-  return core_->catch_up(quiet.value(), most.value());
+  return core_->waiting().wait(role_->current(quiet.value()), transport::steady_now() + most.value()).enough;
 }
 
 void node::catch_up(time_limit quiet, time_limit most, completion<bool> done) const {
-  start_wait(core_, std::make_unique<transport::caught_up>(quiet.value()), most,
+  start_wait(core_, role_->current(quiet.value()), most,
              [call = std::move(done.call_)](const auto& result) { call(result.found.enough); });
 }
 

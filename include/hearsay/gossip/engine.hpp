@@ -106,9 +106,6 @@ class engine {
   /// Adds a seed that stands for several endpoints, such as a host name, or replaces its endpoints. Of those
   /// that have not answered, the engine tries 8 at a time. Each call replaces the ones that are silent.
   void set_seed(const std::string& seed, std::vector<std::string> endpoints, instant now);
-  /// For an `options::mirror`: reports that its folder has seeds. The mirror has then caught up only when its
-  /// keeper has got them, and has caught up with them.
-  void expect_seeds();
   /// Reports whether the transport is still looking for the first endpoints of a seed.
   void resolving_seeds(bool resolving);
   /// Reports that the node `who` has answered at the endpoint of a seed, but announces another endpoint.

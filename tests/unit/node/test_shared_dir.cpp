@@ -369,6 +369,22 @@ TEST_CASE_METHOD(shared_folder_test, "a stopped process keeps nobody from adding
   CHECK_NOTHROW(process.add_peer(other.endpoint()));
 }
 
+TEST_CASE_METHOD(shared_folder_test, "a process with seeds reports a keeper that has none") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  const node other({.name = "other", .secret = here.secret});
+  auto old = std::make_unique<node>(here);
+  here.seeds = {other.endpoint()};
+  const node deployed(here);
+  const auto is_reported = [&] {
+    return std::ranges::any_of(
+        deployed.health(), [](const auto& each) { return each.text.find("no seeds") != std::string::npos; });
+  };
+  CHECK(is_reported());
+  old.reset();
+  CHECK(eventually([&] { return !is_reported(); }));
+}
+
 /// A folder that one process has kept without seeds, and another machine that has counted 5 visits.
 struct second_machine_test : shared_folder_test {
   second_machine_test() {
@@ -392,9 +408,11 @@ TEST_CASE_METHOD(second_machine_test, "a process catches up with the first peer 
   std::unique_ptr<node> process;
   SECTION("in the process of the keeper") { (process = std::move(first))->add_peer(seed); }
   SECTION("in another process") { (process = std::make_unique<node>(here))->add_peer(seed); }
-  SECTION("from the options of a new process") {
-    here.seeds = {seed};
+  SECTION("after the address of the keeper") {
     process = std::make_unique<node>(here);
+    process->add_peer(keeper_of(*process));
+    REQUIRE(process->catch_up(deadline));
+    process->add_peer(seed);
   }
   SECTION("which an ended process has added, while the keeper changes") {
     process = std::make_unique<node>(here);
@@ -417,12 +435,33 @@ TEST_CASE_METHOD(second_machine_test, "an export has the data of the first peer 
   CHECK(visits(fresh).value() == 5);
 }
 
-TEST_CASE_METHOD(shared_folder_test, "a folder whose only seed is its own keeper catches up") {
-  auto here = options();
-  here.secret = hearsay::key_pair().secret();
-  node process(here);
-  process.add_peer(keeper_of(process));
+TEST_CASE_METHOD(second_machine_test, "no process waits for a seed that its folder has forgotten") {
+  const std::string seed = other.endpoint();
+  other.set_online(false);
+  const node process(here);
+  node(here).add_peer(seed);
+  REQUIRE(eventually([&] { return !process.catch_up(0s); }));
+  fs::remove(path + "/keeper.seeds");  // as a first process does while all others are stopped
+  first.reset();
   CHECK(process.catch_up(deadline));
+}
+
+TEST_CASE_METHOD(second_machine_test, "the write of a brief process outlives an erasure at its new peer") {
+  // The erasure of a node that has not joined does not say which writes it has seen.
+  const node third({.name = "third", .seeds = {other.endpoint()}, .secret = here.secret});
+  REQUIRE(other.catch_up(deadline));
+  other.erase("visits");
+  other.sync();
+  const auto erased = std::chrono::system_clock::now();
+  REQUIRE(eventually([&] { return std::chrono::system_clock::now() > erased + 20ms; }));  // clocks are coarse
+  {
+    node job(here);
+    job.add_peer(other.endpoint());
+    visits(job).update(plus(1));
+    if (GENERATE(false, true)) job.sync();
+  }
+  REQUIRE(first->catch_up(deadline));
+  CHECK(eventually([&] { return visits(*first).value() == 1 && visits(other).value() == 1; }));
 }
 
 TEST_CASE_METHOD(second_machine_test, "a process reports a seed that the keeper cannot use") {

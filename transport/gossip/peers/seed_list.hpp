@@ -71,6 +71,8 @@ class seed_list {
   bool set_resolving(bool resolving) { return std::exchange(resolving_, resolving) != resolving; }
   /// True if the program has named no seed, or only this node itself.
   bool empty() const;
+  /// True if `set` has been called for this seed.
+  bool contains(const std::string& seed) const { return seeds_.contains(seed); }
   /// True if the program has named no seed at all.
   bool none() const { return seeds_.empty() && !resolving_ && !role_rules(with_.options).relies_on_server; }
   /// True once any peer has said hello.

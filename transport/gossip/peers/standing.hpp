@@ -24,7 +24,7 @@ struct standing {
   bool holds_back = false;  ///< updates of the program wait there for their time
   bool is_member = false;
   bool awaits_copy = false;  ///< it is new, is not settled, and has seen a seed with the data
-  bool alone = false;        ///< it has no seeds, and has caught up only with a process of its own
+  bool alone = false;        ///< it has no seed but itself, and has caught up with a process of its own
 
   /// True if the node has had the data of its cluster at some time.
   bool has_data() const { return caught_up || once_caught_up; }

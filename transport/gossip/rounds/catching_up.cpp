@@ -65,21 +65,11 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
   if (!first_copy_ || first_copy_->is_outdated_by(theirs)) first_copy_.emplace(theirs);
 }
 
-bool catching_up::has_seeds() const {
-  return role_rules(with_.options).has_keeper ? expects_seeds_ : !with_.seeds.none();
-}
-
-void catching_up::reconsider() {
-  // The processes of this node know nothing about the cluster to which its first seed leads.
-  if (alone_ && has_seeds()) {
-    alone_ = done_ = vouches_ = false;
-    pause_ = with_.options.hello_min;
-  }
-  outdated_ = !vouches_;
-}
-
-void catching_up::expect_seeds() {
-  if (!std::exchange(expects_seeds_, true)) reconsider();
+void catching_up::on_new_seed() {
+  // Its sources knew nothing about the cluster to which this seed may lead.
+  if (!std::exchange(provisional_, false)) return;
+  done_ = vouches_ = false;
+  pause_ = with_.options.hello_min;
 }
 
 bool catching_up::knows_source() const {
@@ -96,15 +86,15 @@ source_facts catching_up::gather(instant now) const {
   // Any seed may have what this node has lost.
   is.misses_source |= with_.durability.has_lost_records() && is.seeds.answered < is.seeds.listed;
   for (const auto& [endpoint, each] : with_.peers.all()) {
-    std::optional<standing> said = with_.standings.of(each);
+    const std::optional<standing> said = with_.standings.of(each);
     // Another tab may be just as offline.
     if (!said || each.attached == role::sibling || each.closed || with_.standings.is_silent(each, now))
       continue;
-    // A keeper that is still alone has not taken the seeds of its folder yet.
-    if (said->alone && expects_seeds_) said->caught_up = false;
     const bool named = is.seeds.peers.contains(each.id);
-    const bool first = is.seeds.listed == 0 && is.others.empty();
-    is.others.push_back({each.id, *said, named || first, is_child(each, *said)});
+    const bool child = is_child(each, *said);
+    // A host name is listed only when its lookup has ended.
+    const bool first = is.seeds.listed == 0 && is.others.empty() && !(child && is.seeds.pending);
+    is.others.push_back({each.id, *said, named || first, child});
   }
   return is;
 }
@@ -124,6 +114,7 @@ void catching_up::choose(const source_facts& is, instant now) {
   }
   std::size_t reached = 0;
   const peer* judge = nullptr;
+  bool relies_on_loner = false;
   waits_for_time_ = false;
   for (auto& [who, each] : sources_) {
     const bool is_reached = each.wanted && with_.goals.reach(*each.wanted);
@@ -133,6 +124,7 @@ void catching_up::choose(const source_facts& is, instant now) {
     waits_for_time_ |= hides;
     reached += is_reached && !hides ? 1 : 0;
     if (is_reached) judge = with_.peers.find(who);
+    relies_on_loner |= is_reached && (said.alone || is_child(*judge, said));
     each.reached_once |= is_reached;
     if (is_reached && said.has_data()) with_.durability.note_copied();
     // An earlier goal is enough for this, or two seeds would unsettle each other for ever.
@@ -144,8 +136,7 @@ void catching_up::choose(const source_facts& is, instant now) {
   if (!with_.joining.done() || with_.dead.wait_for(*judge, now)) return;
   done_ = true;
   vouches_ = verdict_.vouches;
-  const standing of_judge = *with_.standings.of(*judge);
-  alone_ = !has_seeds() && (of_judge.alone || is_child(*judge, of_judge));
+  provisional_ = relies_on_loner;
   if (!vouches_) return;
   sources_.clear();
   next_ = instant::max();
@@ -218,7 +209,7 @@ void catching_up::tick(instant now) {
                             .holds_back = holds_back(),
                             .is_member = static_cast<bool>(with_.options.members),
                             .awaits_copy = !verdict_.settled && knows_source(),
-                            .alone = alone_});
+                            .alone = provisional_ && !with_.seeds.has_others()});
 }
 
 // True if the node has all that it can get for now.

@@ -56,12 +56,11 @@ class catching_up {
   void tick(instant now);
   instant next() const { return outdated_ ? next_look_ : std::min(next_, with_.dead.next()); }
   /// Makes a `tick` due, because the transport has learned something about a seed.
-  void reconsider();
-  /// See `engine::expect_seeds`.
-  void expect_seeds();
+  void reconsider() { outdated_ = !vouches_; }
+  /// Begins again if the node has caught up only provisionally.
+  void on_new_seed();
 
-  /// True if the node has caught up. That stays true, except for a server, and for a node that was alone when
-  /// it got its first seed.
+  /// True if the node has caught up. Except for a server, that stays true until `on_new_seed`.
   bool done() const { return done_; }
   /// When the node had loaded its storage and joined, or `instant::max()` until then.
   instant joined_at() const { return joined_at_; }
@@ -78,7 +77,6 @@ class catching_up {
     bool asked = false;            // for its vector
   };
 
-  bool has_seeds() const;
   bool knows_source() const;
   source_facts gather(instant now) const;
   bool is_stuck() const;
@@ -93,9 +91,8 @@ class catching_up {
   std::map<replica_id, source> sources_;  // of the peers in the verdict
   std::optional<goal> first_copy_;  // of the first peer with data, which may leave before it is a source
   bool done_ = false;
-  bool vouches_ = false;  // see `source_verdict`; until then, the node keeps looking for a source
-  bool alone_ = false;    // see `standing`; a mirror is as alone as its keeper
-  bool expects_seeds_ = false;
+  bool vouches_ = false;      // see `source_verdict`; until then, the node keeps looking for a source
+  bool provisional_ = false;  // it has caught up with a child, or with a peer that is `standing::alone`
   bool ready_ = false;
   bool met_abstainer_ = false;
   bool waits_for_time_ = false;  // it has the data of a source, but does not show all of it

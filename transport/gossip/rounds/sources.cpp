@@ -16,8 +16,15 @@ source_verdict judge_sources(const source_facts& is) {
     return found;
   };
   // A peer that this node happens to meet may have been cut off for long, so the seeds get their time first.
-  auto sources = those([](const other& each) { return each.said.caught_up && each.seed; });
+  auto sources =
+      those([](const other& each) { return each.said.caught_up && !each.said.alone && each.seed; });
   if (!sources.empty() || is.seeds.pending) return {sources};
+
+  // A seed that is alone may be the first machine with all data, or a new one that has not got its seeds yet.
+  if (!those([](const other& each) { return each.said.alone && each.seed; }).empty()) {
+    sources = those([](const other& each) { return each.seed; });
+    return {.peers = sources, .founds = sources.size() > 1};
+  }
 
   // A child has its data from this node, so the two would vouch for each other.
   sources = those([](const other& each) { return each.said.caught_up && !each.child; });

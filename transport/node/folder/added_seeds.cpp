@@ -44,6 +44,11 @@ bool added_seeds::empty() const {
   return std::filesystem::file_size(path_, missing) == 0 || missing;
 }
 
+std::string added_seeds::last() const {
+  const std::vector<std::string> seeds = read();
+  return seeds.empty() ? std::string() : seeds.back();
+}
+
 std::vector<std::string> added_seeds::all() const try {
   const auto file = locked_file::try_lock(path_, false);
   return file ? read() : std::vector<std::string>();

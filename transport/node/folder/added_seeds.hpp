@@ -19,6 +19,8 @@ class added_seeds {
   /// Throws `gossip::storage_error` if the file cannot be written.
   void add(const std::string& seed) const;
   bool empty() const;
+  /// The seed that was added last, or empty.
+  std::string last() const;
   /// The seeds, the oldest first. None while a process changes them, or if the file cannot be read.
   std::vector<std::string> all() const;
   void clear() const;

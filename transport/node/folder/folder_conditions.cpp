@@ -4,9 +4,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <chrono>
 #include <string>
 
 namespace hearsay::transport {
+namespace {
+
+constexpr gossip::duration seed_pause = std::chrono::milliseconds(50);  // between two looks at added seeds
+
+}  // namespace
 
 condition::progress in_folder::look(gossip::engine& engine, instant now, bool stopped) {
   if (stopped && !call_.has_begun()) {
@@ -15,6 +21,10 @@ condition::progress in_folder::look(gossip::engine& engine, instant now, bool st
     const bool saved = folder_.was_saved_by_stop() && engine.is_confirmed();
     return {.found = {saved ? 1U : 0U, saved}};
   }
+  // A new seed can bring an earlier erasure. Only this process can let its updates outlive that, and it may
+  // end after this wait.
+  if (!call_.has_begun() && now < folder_.seed_awaited_until() && !folder_.shows_added_seeds(engine))
+    return {.next = std::min(now + seed_pause, folder_.seed_awaited_until())};
   // The keeper may have confirmed the updates in a folder that is gone. It notices that at its next commit.
   if (!call_.has_begun() && folder_.roster().take_replacement()) engine.seal_empty(now);
   const auto keeper = [&] {
@@ -46,6 +56,12 @@ condition::progress folder_synced::look(gossip::engine& engine, instant now, boo
   throw gossip::storage_error(
       fmt::format("the updates are saved, but another process of the folder {} does not show them. {}",
                   folder_.path(), stopped ? "This node has stopped" : "It may keep an object locked"));
+}
+
+condition::progress folder_caught_up::look(gossip::engine& engine, instant now, bool stopped) {
+  const progress so_far = mirror_.look(engine, now, stopped);
+  if (!so_far.found.enough || folder_.shows_added_seeds(engine)) return so_far;
+  return {.next = std::min(so_far.next, now + seed_pause), .gives_up = so_far.gives_up};
 }
 
 folder_copies::folder_copies(shared_folder& folder, std::size_t copies)

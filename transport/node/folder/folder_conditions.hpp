@@ -40,6 +40,19 @@ class folder_synced final : public condition {
   const instant end_ = steady_now() + shared_folder::patience;
 };
 
+/// `node::catch_up`. The process may have caught up with its keeper before that got the added seeds.
+class folder_caught_up final : public condition {
+ public:
+  folder_caught_up(const shared_folder& folder, gossip::duration quiet)
+      : condition({static_cast<std::uint64_t>(quiet.count())}), folder_(folder), mirror_(quiet) {}
+
+  progress look(gossip::engine& engine, instant now, bool stopped) override;
+
+ private:
+  const shared_folder& folder_;
+  caught_up mirror_;
+};
+
 /// `node::sync(copies, timeout)`. The folder counts as one member, and its processes do not count.
 class folder_copies final : public condition {
  public:

@@ -20,7 +20,6 @@ namespace {
 constexpr const char* note_name = "keeper";
 // Not empty, so that the file keeps its block. The next keeper may find the disk full.
 constexpr std::string_view no_note = "\n";
-constexpr gossip::duration seed_patience = std::chrono::seconds(2);  // for one that is silent
 
 }  // namespace
 
@@ -30,6 +29,7 @@ std::optional<keeper_note> keeper_note::read(const std::filesystem::path& folder
   text >> found.endpoint >> found.process >> std::quoted(found.name) >> std::quoted(found.failure);
   if (!text) return std::nullopt;
   text >> std::quoted(found.socket) >> std::quoted(found.silent_seed);  // since version 0.5
+  if (std::string seed; text >> std::quoted(seed)) found.reached_seed = seed;
   return found;
 }
 
@@ -83,10 +83,9 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   delay_ = std::move(delay);
   trusted_.clear();
   taken_.clear();
-  refused_seed_.clear();
+  last_seed_ = reached_seed_ = refused_seed_ = {};
   listen_in_folder();
   if (is_new || !takes_over) await_seeds(is_new);
-  take_added_seeds();  // before the note, or a new process could catch up without them
 }
 
 // On a file system without sockets, the processes dial the TCP port, as those of version 0.4 do.
@@ -116,6 +115,7 @@ void folder_keeper::save_options() {
 
 void folder_keeper::take_added_seeds() {
   for (const std::string& each : added_.all()) {
+    last_seed_ = each;
     try {
       if (!taken_.insert(each).second) continue;
       running_->add_peer(each);
@@ -159,6 +159,11 @@ void folder_keeper::write_note() {
   if (!running_) return;
   const parsed_endpoint bound = parse_endpoint(running_->listen(), purpose::bind, reach::encrypted);
   look_at_seeds();
+  if (reached_seed_ != last_seed_) {
+    running_->run([this](const gossip::engine& engine) {
+      if (engine.caught_up()) reached_seed_ = last_seed_;
+    });
+  }
   const bool fails = running_->disk()->failing() && steady_now() >= recovers_until_;
   std::ostringstream text;
   text << tcp_endpoint(bound.any_address ? "127.0.0.1" : bound.host, bound.port, running_->key()) << '\n'
@@ -166,7 +171,8 @@ void folder_keeper::write_note() {
        << std::quoted(running_->options().members->name) << '\n'
        << std::quoted(fails ? running_->disk()->failure().substr(0, longest_failure) : "") << '\n'
        << std::quoted(listens_at_) << '\n'
-       << std::quoted(silent_seed_.substr(0, longest_failure)) << '\n';
+       << std::quoted(silent_seed_.substr(0, longest_failure)) << '\n'
+       << std::quoted(reached_seed_) << '\n';
   if (text.str() != locked_file::text_of(note_)) lock_->write(text.str());
 }
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <map>
@@ -29,6 +30,8 @@ struct keeper_note {
   std::string failure;      ///< why it cannot save, or empty
   std::string socket;       ///< the address of its Unix socket in that process, or empty
   std::string silent_seed;  ///< the text of such a problem, or empty
+  /// The last added seed with which it has caught up, or empty. Nothing if its version does not tell.
+  std::optional<std::string> reached_seed;
 
   /// Whether a node that has dialled the keeper of another note reaches this one.
   bool has_way_of(const keeper_note& other) const {
@@ -52,6 +55,9 @@ inline void follow_clock_back(const runner& of) {
 /// process when that lock is free, and ends it before Ctrl-Z stops the process.
 class folder_keeper {
  public:
+  /// The longest wait for a seed that is silent.
+  static constexpr gossip::duration seed_patience = std::chrono::seconds(2);
+
   /// Throws if no node can have these options.
   explicit folder_keeper(const folder_options& of);
   folder_keeper(const folder_keeper&) = delete;
@@ -97,6 +103,8 @@ class folder_keeper {
   std::string listens_at_;             // see `keeper_note::socket`
   std::set<std::string> taken_;        // the added seeds that the running keeper has got
   gossip::instant taken_at_{0};        // the last of them
+  std::string last_seed_;              // in their file
+  std::string reached_seed_;           // see `keeper_note`
   bool has_saved_options_ = false;
   std::string refused_seed_;  // why the running keeper could not take one of the added seeds
   std::string silent_seed_;

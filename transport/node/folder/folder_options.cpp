@@ -126,10 +126,9 @@ bool folder_options::save(const node_options& of_keeper) const try {
   return false;
 }
 
-std::vector<std::string> folder_options::unused_seeds() const {
+bool folder_options::has_unused_seeds() const {
   const std::string saved = has_seeds() ? locked_file::text_of(path_ + saved_options) : "";
-  if (saved.empty() || saved.find("\nseed ") != std::string::npos) return {};
-  return common_.seeds;
+  return !saved.empty() && saved.find("\nseed ") == std::string::npos;
 }
 
 node_options folder_options::for_mirror(const std::string& name, node_options given) const {

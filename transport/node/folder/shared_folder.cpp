@@ -117,7 +117,6 @@ bool shared_folder::follow() {
   }
   socket_.address();  // the folder may be a new one
   if (in_use_ && !added_.empty()) had_added_ = true;
-  mention_seeds(*mirror_);
   followed_.answered = followed_.answered || (note && has_heard_since(followed_.since));
   const bool listed = is_in_reach();
   if (!listed) roster_.leave();
@@ -129,7 +128,8 @@ bool shared_folder::follow() {
                     "or none of them",
                     note->process, options_.path()));
   }
-  if (in_use_) repeat_seeds();  // a full disk must not fail the start
+  repeat_seeds();
+  if (note) follow_seeds(*note);
   return listed;
 }
 
@@ -137,25 +137,33 @@ void shared_folder::add_seed(const std::string& seed) {
   std::string checked = options_.checked_seed(seed);
   const std::lock_guard alone(adding_);
   added_.add(checked);
+  seed_awaited_until_ = steady_now() + folder_keeper::seed_patience;
   had_added_ = true;
-  mention_seeds(*mirror_);
   if (std::ranges::count(own_seeds_, checked) != 0) return;
   if (own_seeds_.size() >= added_seeds::most) own_seeds_.erase(own_seeds_.begin());
   own_seeds_.push_back(std::move(checked));
 }
 
+// A new keeper lacks them if the folder was removed, or if it has started while this process was stopped.
 void shared_folder::repeat_seeds() {
-  if (followed_.has_own_seeds && (!had_added_ || !added_.empty())) return;
+  if (followed_.has_own_seeds && !added_.empty()) return;
   const std::lock_guard alone(adding_);
-  // When a second machine is added, the process that keeps the folder has started without seeds.
-  for (const std::string& each : options_.unused_seeds()) added_.add(each);
-  // A new keeper lacks these if the folder was removed, or if it has started while this process was stopped.
   for (const std::string& each : own_seeds_) added_.add(each);
   followed_.has_own_seeds = true;
 }
 
-void shared_folder::mention_seeds(runner& to) const {
-  if (options_.has_seeds() || had_added_) to.run([](gossip::engine& engine) { engine.expect_seeds(); });
+void shared_folder::follow_seeds(const keeper_note& keeper) {
+  const std::string seed = keeper.reached_seed ? *keeper.reached_seed : added_.last();
+  if (seed.empty() || seed == reached_seed_) return;
+  mirror_->run([&](gossip::engine& engine) {
+    engine.reconnect(steady_now());  // to get what the keeper has now
+    reached_seed_ = seed;
+  });
+}
+
+bool shared_folder::shows_added_seeds(const gossip::engine& engine) const {
+  const std::string last = added_.last();
+  return last.empty() || (last == reached_seed_ && engine.has_joined());
 }
 
 void shared_folder::dial(runner& from, const keeper_note& keeper) const {
@@ -169,7 +177,6 @@ void shared_folder::dial(runner& from, const keeper_note& keeper) const {
 }
 
 void shared_folder::connect_copy(runner& copy, keeper_note& dialled) const {
-  mention_seeds(copy);
   if (const auto note = keeper_note::read(path()); note && !note->has_way_of(dialled))
     dial(copy, dialled = *note);
 }
@@ -235,7 +242,12 @@ std::string shared_folder::problem() const {
 
 std::string shared_folder::about_seeds() const {
   const auto note = keeper_note::read(path());
-  return note ? note->silent_seed : std::string();
+  if (!note) return {};
+  if (!note->silent_seed.empty() || !options_.has_unused_seeds() || !added_.empty()) return note->silent_seed;
+  return fmt::format(
+      "process {} keeps the folder {}, and has no seeds, so nobody dials those of this process. Restart it "
+      "with the same options",
+      note->process, path());
 }
 
 std::string shared_folder::doubt() const {
@@ -283,7 +295,9 @@ bool shared_folder::stop() noexcept {
   mirror_->drain();
   if (const std::lock_guard alone(stopping_); !ends_) {
     try {
-      const instant end = steady_now() + options_.stop_timeout().value_or(patience);
+      const gossip::duration limit = options_.stop_timeout().value_or(patience);
+      const instant end = steady_now() + limit;
+      seed_awaited_until_ = std::min(seed_awaited_until(), end - limit / 2);  // leaves time for saving
       saved_ =
           detail::lock_count::held == 0 &&
           mirror_->waiting().wait(std::make_unique<in_folder>(*this, in_folder::reach::keeper), end).enough;

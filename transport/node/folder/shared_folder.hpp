@@ -69,7 +69,7 @@ class shared_folder {
   /// Saves the last updates, and stops the program's node and the keeper. Returns whether they are saved.
   bool stop() noexcept;
 
-  /// @name For `in_folder`
+  /// @name For the conditions
   /// @{
   const std::string& path() const { return options_.path(); }
   const folder_roster& roster() const { return roster_; }
@@ -80,6 +80,10 @@ class shared_folder {
   /// What to check if the keeper does not answer.
   std::string about_keeper() const;
   bool was_saved_by_stop() const { return saved_; }
+  /// False from an `add_seed` in any process until the keeper has caught up, and this one has followed.
+  bool shows_added_seeds(const gossip::engine& engine) const;
+  /// A short time after the last `add_seed` of this process.
+  instant seed_awaited_until() const { return seed_awaited_until_; }
   /// @}
 
  private:
@@ -95,7 +99,7 @@ class shared_folder {
   void end_nodes() noexcept;
   bool follow();
   void repeat_seeds();
-  void mention_seeds(runner& to) const;
+  void follow_seeds(const keeper_note& keeper);
   void dial(runner& from, const keeper_note& keeper) const;
   bool is_in_reach() const { return followed_.answered || steady_now() - followed_.since < contact_limit_; }
   bool has_heard_since(instant time) const;
@@ -108,6 +112,8 @@ class shared_folder {
   std::atomic<bool> had_added_ = false;  // the file of those seeds goes if somebody removes the folder
   std::mutex adding_;
   std::vector<std::string> own_seeds_;  // those that this process has added; requires `adding_`
+  std::atomic<instant> seed_awaited_until_{};
+  std::string reached_seed_;  // see `keeper_note`; `follow` changes it under the lock of the engine
   folder_lease lease_;
   const folder_socket socket_{path()};
   std::shared_ptr<runner> mirror_;

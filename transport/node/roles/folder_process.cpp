@@ -60,6 +60,9 @@ class folder_process final : public node_role {
     folder_->restore();
     return std::make_unique<folder_copies>(*folder_, copies);
   }
+  std::unique_ptr<condition> current(gossip::duration quiet) override {
+    return std::make_unique<folder_caught_up>(*folder_, quiet);
+  }
   const shared_folder* shared() const override { return folder_.get(); }
 
   // The folder stays a member in both cases, and the process never returns.

@@ -49,6 +49,10 @@ class node_role {
   virtual void save() { core->saving().save(); }
   /// What `node::sync(copies, timeout)` waits for. Throws `std::logic_error` if the role cannot count them.
   virtual std::unique_ptr<condition> copied(std::size_t copies, sync_scope scope) = 0;
+  /// What `node::catch_up` waits for.
+  virtual std::unique_ptr<condition> current(gossip::duration quiet) {
+    return std::make_unique<caught_up>(quiet);
+  }
   /// Null unless the node has a `shared_dir`.
   virtual const shared_folder* shared() const { return nullptr; }
 
