@@ -53,6 +53,23 @@ def test_leave_fails_if_the_seed_lan_has_found_nobody_for_the_updates():
     assert "left: False" in run(alpha, program)
 
 
+def test_a_folder_that_searches_the_lan_in_vain_stays_caught_up():
+    alpha, _ = hosts()
+    output = run(alpha, """import os, time, hearsay
+def start():
+    return hearsay.Node(shared_dir="alpha/data", seeds=["lan"], secret=os.environ["SECRET"])
+
+with start() as first:
+    print("first:", first.catch_up(30))
+    end, failures = time.monotonic() + 4, 0  # several searches
+    while time.monotonic() < end:
+        with start() as later:
+            failures += not later.catch_up(0.5)
+    print("failures:", failures)
+""")
+    assert "first: True" in output and "failures: 0" in output
+
+
 def test_a_full_folder_exports_and_refuses_a_restore():
     alpha = Host("alpha")
     for option in ("data_dir", "shared_dir"):

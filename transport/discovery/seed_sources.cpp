@@ -132,7 +132,7 @@ void seed_sources::tick(gossip::engine& engine, instant now) {
   const auto unresolved = [](const source& each) {
     return each.name && each.name->known().addresses.empty() && each.name->known().failure.empty();
   };
-  const bool first_search = lan_ && lan_addresses_.empty() && now - alone_since_.value_or(now) < 1s;
+  const bool first_search = lan_ && lan_addresses_.empty() && now - searching_since_.value_or(now) < 1s;
   engine.resolving_seeds(first_search || (names_ != 0 && std::ranges::any_of(sources_, unresolved)));
   if (next_ > now) return;
   const bool alone = engine.peers().latest() == nullptr;
@@ -196,6 +196,7 @@ void seed_sources::publish_lan(gossip::engine& engine, bool alone, instant now) 
     } catch (const std::invalid_argument&) {  // it came from 0.0.0.0
     }
   }
+  if (!searching_since_) searching_since_ = now;
   if (!alone || !alone_since_) alone_since_ = now;
   const std::string seed(lan_seed);
   engine.set_seed(seed, std::move(endpoints), now);

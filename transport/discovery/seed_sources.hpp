@@ -90,8 +90,8 @@ class seed_sources {
   bool wants_lan_ = false;
   std::optional<lan> lan_;
   std::vector<std::string> lan_addresses_;
-  std::optional<instant> alone_since_;  // on the local network
-  instant published_{0};                // when the engine was last told of that network
+  std::optional<instant> searching_since_, alone_since_;  // on the local network
+  instant published_{0};                                  // when the engine was last told of that network
   instant next_{0};
 };
 
