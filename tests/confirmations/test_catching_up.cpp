@@ -95,6 +95,22 @@ TEST_CASE("a node needs all its seeds if these have caught up only with their ow
   CHECK(all.read(2, set) == token_set{1});
 }
 
+TEST_CASE("beside a seed that is alone, a job still waits for one that is copying") {
+  seeded all;
+  all.options.seeds.clear();
+  all.add(gossip::options());
+  all.restart(0, all.options), all.start_worker(4, 0);
+  all.crash(4);  // in the simulator, other machines could dial it
+  all.restart(2, all.options);
+  all.write(2, set, 1);
+  all.set(2, 1, {.latency_min = 500ms, .latency_max = 500ms});
+  all.options.seeds = {members::name(2)};
+  all.restart(1, all.options);
+  all.start_job({members::name(0), members::name(1)});
+  REQUIRE(all.catches_up(seeded::job, 20s));
+  CHECK(all.read(seeded::job, set) == token_set{1});
+}
+
 TEST_CASE("an empty node that misses most seeds gets ready, but nobody catches up with it") {
   seeded all;
   all.start_all();

@@ -369,16 +369,19 @@ TEST_CASE_METHOD(shared_folder_test, "a stopped process keeps nobody from adding
   CHECK_NOTHROW(process.add_peer(other.endpoint()));
 }
 
-TEST_CASE_METHOD(shared_folder_test, "a process with seeds reports a keeper that has none") {
+TEST_CASE_METHOD(shared_folder_test, "a process reports a keeper that lacks its seed") {
   auto here = options();
   here.secret = hearsay::key_pair().secret();
   const node other({.name = "other", .secret = here.secret});
+  const node third({.name = "third", .secret = here.secret});
+  if (GENERATE(false, true)) here.seeds = {third.endpoint()};
   auto old = std::make_unique<node>(here);
-  here.seeds = {other.endpoint()};
+  here.seeds.push_back(other.endpoint());
   const node deployed(here);
   const auto is_reported = [&] {
-    return std::ranges::any_of(
-        deployed.health(), [](const auto& each) { return each.text.find("no seeds") != std::string::npos; });
+    return std::ranges::any_of(deployed.health(), [](const auto& each) {
+      return each.text.find("lacks the seed") != std::string::npos;
+    });
   };
   CHECK(is_reported());
   old.reset();
@@ -429,10 +432,20 @@ TEST_CASE_METHOD(second_machine_test, "a process catches up with the first peer 
 TEST_CASE_METHOD(second_machine_test, "an export has the data of the first peer that its folder gets") {
   node process(here);
   process.add_peer(other.endpoint());
-  process.export_to(path + "-2/backup");
+  (GENERATE(false, true) ? process : *first).export_to(path + "-2/backup");
   node fresh;
   fresh.import_from(path + "-2/backup");
   CHECK(visits(fresh).value() == 5);
+}
+
+TEST_CASE_METHOD(second_machine_test, "sync ends although the program keeps adding a peer that is down") {
+  const std::string seed = other.endpoint();
+  other.set_online(false);
+  first->add_peer(seed);
+  visits(*first).update(plus(1));
+  auto saved = std::async(std::launch::async, [&] { return first->sync(1, deadline).enough; });
+  while (saved.wait_for(10ms) != std::future_status::ready) first->add_peer(seed);
+  CHECK(saved.get());
 }
 
 TEST_CASE_METHOD(second_machine_test, "no process waits for a seed that its folder has forgotten") {

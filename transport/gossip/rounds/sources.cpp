@@ -23,11 +23,16 @@ source_verdict judge_sources(const source_facts& is) {
   // A seed that is alone may be the first machine with all data, or a new one that has not got its seeds yet.
   if (!those([](const other& each) { return each.said.alone && each.seed; }).empty()) {
     sources = those([](const other& each) { return each.seed; });
-    return {.peers = sources, .founds = sources.size() > 1};
+    if (sources.size() == 1) return {sources};
+    const auto is_copying = [](const other& each) {
+      return each.seed && !each.said.caught_up && !each.said.settled;
+    };
+    return {.peers = sources, .founds = true, .suffices = those(is_copying).empty(), .settled = true};
   }
 
-  // A child has its data from this node, so the two would vouch for each other.
-  sources = those([](const other& each) { return each.said.caught_up && !each.child; });
+  // A child has its data from this node, so the two would vouch for each other. A peer that is alone counts
+  // only below, when a seed is missing.
+  sources = those([](const other& each) { return each.said.caught_up && !each.said.alone && !each.child; });
   if (!sources.empty()) return {sources};
 
   // A seed that never starts looks like one that is down. Most seeds of a new cluster do start, and a node
@@ -42,7 +47,7 @@ source_verdict judge_sources(const source_facts& is) {
       .may_found = is.once_caught_up || (seems_new && has_half && (!is.seeds.silent || is.waited))};
   // A seed that is gone must not block a restarted cluster for ever.
   const auto had_data = [](const other& each) {
-    return each.said.once_caught_up && each.said.settled && !each.child;
+    return each.said.once_caught_up && (each.said.settled || each.said.alone) && !each.child;
   };
   if (!has_all) verdict.peers = those(had_data);
   if (!verdict.peers.empty()) {

@@ -19,7 +19,7 @@
 namespace hearsay::transport {
 
 void added_seeds::add(const std::string& seed) const try {
-  if (std::ranges::count(read(), seed) != 0) return;  // without the lock, which a stopped process may hold
+  if (contains(seed)) return;  // without the lock, which a stopped process may hold
   const gossip::instant end = steady_now() + folder_roster::stopped_after;
   std::optional<locked_file> file = locked_file::try_lock(path_);
   for (; !file && steady_now() < end; file = locked_file::try_lock(path_))
@@ -47,6 +47,14 @@ bool added_seeds::empty() const {
 std::string added_seeds::last() const {
   const std::vector<std::string> seeds = read();
   return seeds.empty() ? std::string() : seeds.back();
+}
+
+gossip::duration added_seeds::age() const {
+  std::error_code missing;
+  const auto written = std::filesystem::last_write_time(path_, missing);
+  if (missing) return gossip::for_ever;
+  return std::chrono::abs(
+      std::chrono::duration_cast<gossip::duration>(std::filesystem::file_time_type::clock::now() - written));
 }
 
 std::vector<std::string> added_seeds::all() const try {

@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <filesystem>
 #include <string>
 #include <vector>
+
+#include <hearsay/gossip/options.hpp>
 
 namespace hearsay::transport {
 
@@ -19,8 +22,11 @@ class added_seeds {
   /// Throws `gossip::storage_error` if the file cannot be written.
   void add(const std::string& seed) const;
   bool empty() const;
+  bool contains(const std::string& seed) const { return std::ranges::count(read(), seed) != 0; }
   /// The seed that was added last, or empty.
   std::string last() const;
+  /// The time since then. It is long if there is none, or if the clock was set back.
+  gossip::duration age() const;
   /// The seeds, the oldest first. None while a process changes them, or if the file cannot be read.
   std::vector<std::string> all() const;
   void clear() const;

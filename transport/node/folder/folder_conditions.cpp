@@ -23,8 +23,10 @@ condition::progress in_folder::look(gossip::engine& engine, instant now, bool st
   }
   // A new seed can bring an earlier erasure. Only this process can let its updates outlive that, and it may
   // end after this wait.
-  if (!call_.has_begun() && now < folder_.seed_awaited_until() && !folder_.shows_added_seeds(engine))
-    return {.next = std::min(now + seed_pause, folder_.seed_awaited_until())};
+  if (!seed_end_)
+    seed_end_ = now + std::min(for_seed_, folder_keeper::seed_patience - folder_.since_new_seed());
+  if (!call_.has_begun() && now < *seed_end_ && !folder_.shows_added_seeds(engine))
+    return {.next = std::min(now + seed_pause, *seed_end_)};
   // The keeper may have confirmed the updates in a folder that is gone. It notices that at its next commit.
   if (!call_.has_begun() && folder_.roster().take_replacement()) engine.seal_empty(now);
   const auto keeper = [&] {

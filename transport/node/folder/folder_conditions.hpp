@@ -16,8 +16,12 @@ class in_folder final : public condition {
  public:
   using reach = folder_roll_call::reach;
 
-  in_folder(shared_folder& folder, reach wanted)
-      : condition({static_cast<std::uint64_t>(wanted)}), folder_(folder), call_(wanted) {}
+  /// First waits for the data of a seed that was just added, at most for the time `for_seed`.
+  in_folder(shared_folder& folder, reach wanted, gossip::duration for_seed = folder_keeper::seed_patience)
+      : condition({static_cast<std::uint64_t>(wanted)}),
+        folder_(folder),
+        call_(wanted),
+        for_seed_(for_seed) {}
 
   progress look(gossip::engine& engine, instant now, bool stopped) override;
   void check_failure(const gossip::engine& engine) const override;
@@ -25,6 +29,8 @@ class in_folder final : public condition {
  private:
   shared_folder& folder_;
   folder_roll_call call_;
+  const gossip::duration for_seed_;
+  std::optional<instant> seed_end_;  // of that wait
 };
 
 /// `node::sync()`: all processes show the updates. It throws if that takes too long.

@@ -126,9 +126,13 @@ bool folder_options::save(const node_options& of_keeper) const try {
   return false;
 }
 
-bool folder_options::has_unused_seeds() const {
+std::vector<std::string> folder_options::unused_seeds() const {
   const std::string saved = has_seeds() ? locked_file::text_of(path_ + saved_options) : "";
-  return !saved.empty() && saved.find("\nseed ") == std::string::npos;
+  std::vector<std::string> unused;
+  for (const std::string& each : common_.seeds) {
+    if (!saved.empty() && saved.find("\nseed " + each + '\n') == std::string::npos) unused.push_back(each);
+  }
+  return unused;
 }
 
 node_options folder_options::for_mirror(const std::string& name, node_options given) const {

@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include <hearsay/node/options.hpp>
 
@@ -32,8 +33,8 @@ class folder_options {
   /// Notes them in the folder, for the next keeper and for the commands of the program `hearsay`.
   /// Returns false if that fails.
   bool save(const node_options& of_keeper) const;
-  /// True if this process has seeds, and the saved options have none.
-  bool has_unused_seeds() const;
+  /// The seeds of this process that the saved options lack.
+  std::vector<std::string> unused_seeds() const;
   /// Takes only the callbacks from `given`.
   node_options for_mirror(const std::string& name, node_options given) const;
 

@@ -137,7 +137,6 @@ void shared_folder::add_seed(const std::string& seed) {
   std::string checked = options_.checked_seed(seed);
   const std::lock_guard alone(adding_);
   added_.add(checked);
-  seed_awaited_until_ = steady_now() + folder_keeper::seed_patience;
   had_added_ = true;
   if (std::ranges::count(own_seeds_, checked) != 0) return;
   if (own_seeds_.size() >= added_seeds::most) own_seeds_.erase(own_seeds_.begin());
@@ -243,11 +242,15 @@ std::string shared_folder::problem() const {
 std::string shared_folder::about_seeds() const {
   const auto note = keeper_note::read(path());
   if (!note) return {};
-  if (!note->silent_seed.empty() || !options_.has_unused_seeds() || !added_.empty()) return note->silent_seed;
-  return fmt::format(
-      "process {} keeps the folder {}, and has no seeds, so nobody dials those of this process. Restart it "
-      "with the same options",
-      note->process, path());
+  if (!note->silent_seed.empty()) return note->silent_seed;
+  for (const std::string& each : options_.unused_seeds()) {
+    if (added_.contains(each)) continue;
+    return fmt::format(
+        "process {} keeps the folder {}, and lacks the seed {} of this process, so nobody dials it. Restart "
+        "that process with the same options",
+        note->process, path(), each);
+  }
+  return {};
 }
 
 std::string shared_folder::doubt() const {
@@ -297,10 +300,8 @@ bool shared_folder::stop() noexcept {
     try {
       const gossip::duration limit = options_.stop_timeout().value_or(patience);
       const instant end = steady_now() + limit;
-      seed_awaited_until_ = std::min(seed_awaited_until(), end - limit / 2);  // leaves time for saving
-      saved_ =
-          detail::lock_count::held == 0 &&
-          mirror_->waiting().wait(std::make_unique<in_folder>(*this, in_folder::reach::keeper), end).enough;
+      auto saving = std::make_unique<in_folder>(*this, in_folder::reach::keeper, limit / 2);
+      saved_ = detail::lock_count::held == 0 && mirror_->waiting().wait(std::move(saving), end).enough;
       if (!saved_) mirror_->out().log().write("the last updates are not saved: " + about_keeper());
     } catch (const std::exception& error) {
       mirror_->out().log().write(fmt::format("the last updates may not be saved: {}", error.what()));

@@ -82,8 +82,8 @@ class shared_folder {
   bool was_saved_by_stop() const { return saved_; }
   /// False from an `add_seed` in any process until the keeper has caught up, and this one has followed.
   bool shows_added_seeds(const gossip::engine& engine) const;
-  /// A short time after the last `add_seed` of this process.
-  instant seed_awaited_until() const { return seed_awaited_until_; }
+  /// The time since a process has added a new seed.
+  gossip::duration since_new_seed() const { return added_.age(); }
   /// @}
 
  private:
@@ -112,8 +112,7 @@ class shared_folder {
   std::atomic<bool> had_added_ = false;  // the file of those seeds goes if somebody removes the folder
   std::mutex adding_;
   std::vector<std::string> own_seeds_;  // those that this process has added; requires `adding_`
-  std::atomic<instant> seed_awaited_until_{};
-  std::string reached_seed_;  // see `keeper_note`; `follow` changes it under the lock of the engine
+  std::string reached_seed_;            // see `keeper_note`; `follow` changes it under the lock of the engine
   folder_lease lease_;
   const folder_socket socket_{path()};
   std::shared_ptr<runner> mirror_;
