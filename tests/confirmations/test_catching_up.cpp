@@ -59,7 +59,7 @@ TEST_CASE("a node that has caught up with its own worker catches up again with i
   all.write(1, set, 1);
   all.restart(0, all.options);
   all.start_worker(seeded::job, 0);
-  SECTION("at an address") {}
+  SECTION("at an address") { CHECK(all.read(0, set).empty()); }
   SECTION("after its own address") {
     all[0].add_peer(members::name(0), all.now());
     REQUIRE(all.catches_up(0, 1s));

@@ -408,22 +408,28 @@ struct second_machine_test : shared_folder_test {
 TEST_CASE_METHOD(second_machine_test, "a process catches up with the first peer that its folder gets") {
   const std::string seed = other.endpoint();
   other.set_online(false);
-  std::unique_ptr<node> process;
-  SECTION("in the process of the keeper") { (process = std::move(first))->add_peer(seed); }
-  SECTION("in another process") { (process = std::make_unique<node>(here))->add_peer(seed); }
+  std::unique_ptr<node> process = std::make_unique<node>(here);
+  SECTION("in the process of the keeper") {
+    process = std::move(first);
+    process->add_peer(seed);
+    CHECK_FALSE(process->catch_up(500ms));
+  }
+  SECTION("in another process") {
+    process->add_peer(seed);
+    CHECK_FALSE(process->catch_up(500ms));
+  }
   SECTION("after the address of the keeper") {
-    process = std::make_unique<node>(here);
     process->add_peer(keeper_of(*process));
     REQUIRE(process->catch_up(deadline));
     process->add_peer(seed);
+    CHECK_FALSE(process->catch_up(500ms));
   }
   SECTION("which an ended process has added, while the keeper changes") {
-    process = std::make_unique<node>(here);
     node(here).add_peer(seed);
     first.reset();
     process = std::make_unique<node>(here);
+    CHECK_FALSE(process->catch_up(500ms));
   }
-  CHECK_FALSE(process->catch_up(500ms));
   other.set_online(true);
   REQUIRE(process->catch_up(deadline));
   CHECK(visits(*process).value() == 5);
