@@ -54,6 +54,23 @@ TEST_CASE("an export names a silent member, although a majority answers") {
   CHECK_THAT(wait.warning(), Catch::Contains(members::name(0)));
 }
 
+TEST_CASE("an export names a silent leaf only if that has a disk") {
+  exporters all(3);
+  const bool has_disk = GENERATE(true, false);
+  all.add(all.options);
+  all.set_behind_nat(3);
+  has_disk ? all.restart(3, all.options) : all.restart_without_disk(3, all.options);
+  REQUIRE(all.run_until(all.now() + 10s, [&] {
+    const auto listed = all[0].known_members().find(all[3].self().id());
+    return listed != nullptr && listed->is_leaf() && all[3].caught_up();
+  }));
+  all.run_for(20s);
+  CHECK(all.warning_of_export(0).empty());
+  all.cut({3});
+  all.run_for(GENERATE(0s, 60s));
+  CHECK((all.warning_of_export(0).find(members::name(3)) != std::string::npos) == has_disk);
+}
+
 TEST_CASE("an export of a shared folder has the confirmed writes that are still on their way to its keeper") {
   members all(7);
   std::vector<std::size_t> others{1, 2, 3, 4, 5, 6};

@@ -126,7 +126,7 @@ std::optional<export_wait::fetch> export_survey::progress(instant now) {
 
 // A majority of answers is not enough: one of them may come from a machine that has got a new disk since it
 // has confirmed a write.
-std::set<std::string> export_survey::silent_voters() const {
+std::set<std::string> export_survey::silent_members() const {
   const voter_count listed = with_.group->voters();
   std::set<std::string> names(listed.awaited.begin(), listed.awaited.end());
   names.insert(listed.paused.begin(), listed.paused.end());
@@ -137,7 +137,8 @@ std::set<std::string> export_survey::silent_voters() const {
   };
   for (const auto& [name, newest] : with_.group->known().by_name()) {
     const auto& [who, member] = *newest;
-    if (membership::has_vote(member) && member.status != membership::status::left &&
+    // A leaf has no vote, but its disk can have confirmed a write.
+    if (!membership::abstains(member) && member.status != membership::status::left &&
         is_silent(who, member.here()))
       names.emplace(name);
   }
@@ -169,7 +170,7 @@ std::set<std::string> export_survey::silent_nodes(instant now) const {
         (membership::has_vote(*listed) || is_own_keeper(with_.options, with_.peers.find(who))))
       names.insert("a seed or a dead member of " + listed->profile.name);
   }
-  names.merge(silent_voters());
+  names.merge(silent_members());
   return names;
 }
 

@@ -52,7 +52,7 @@ class export_survey {
   /// meanwhile.
   std::optional<export_wait::fetch> progress(instant now);
   /// The nodes that may keep confirmed writes which no answer shows: voters that are dead, have left for now
-  /// or are silent, seeds that are down, and the server of a client.
+  /// or are silent, such leaves with a disk, seeds that are down, and the server of a client.
   std::set<std::string> silent_nodes(instant now) const;
 
  private:
@@ -61,7 +61,7 @@ class export_survey {
   void repeat_questions(instant now);
   std::optional<std::uint64_t> missing_batches(instant now);
   bool awaits_keeper(instant now);
-  std::set<std::string> silent_voters() const;
+  std::set<std::string> silent_members() const;
 
   const needs with_;
   std::map<replica_id, std::optional<goal>> goals_;  // nothing until the peer answers
