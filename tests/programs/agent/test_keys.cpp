@@ -312,11 +312,12 @@ TEST_CASE("a machine says that it alone has a revocation") {
 
   a.process().send_signal(SIGKILL);  // for good, as the status has allowed
   a.process().wait();
-  b.process().send_signal(SIGKILL);
+  const listed::value_type revocation{"cat", "revoked"};
+  CHECK(std::ranges::count(statuses(b), revocation) == 1);
+  b.process().send_signal(SIGTERM);  // the status has not said that bob has saved it already
   b.process().wait();
   const agent restarted(home.path("b"), with_keys("bob"));
-  const listed kept = statuses(restarted);
-  CHECK(std::ranges::count(kept, listed::value_type{"cat", "revoked"}) == 1);
+  CHECK(std::ranges::count(statuses(restarted), revocation) == 1);
 }
 
 TEST_CASE("a start without keys neither opens the data of a closed cluster, nor prevents later starts") {
