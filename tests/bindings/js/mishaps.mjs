@@ -229,6 +229,8 @@ test("a deleted space leaves the device", async (t) => {
   assert.equal(diary.value.today, "secret");
   await hub.ask("DELETE", "/spaces/list");
   await until(() => [ended.map((each) => each.message), fs.readdirSync(home), diary.value], [["the space was deleted"], [], {}]);
+  for (const wait of ["sync", "keep", "catch_up"]) await assert.rejects(space[wait](), { message: "the space was deleted" }, wait);
+  assert.equal(space.status.kept, false);
 });
 
 test("after a trap, nothing more is saved, and the space can be opened again", async (t) => {
