@@ -34,8 +34,8 @@ const deleted = 3;  // see gossip::write_ban
 export class Driver {
   /** @type {Error | undefined} why the space has ended. Its objects can still be read, unless the module has trapped. */
   ended;
-  /** The space has ended because it was deleted, with all that the server and this device had confirmed. */
-  is_deleted = false;
+  /** The copy of this device is gone. The server may have deleted the space, too, which only one tab hears. */
+  is_dropped = false;
   /** @type {Status} */
   status = Object.freeze({ connected: false, saved: false, kept: false, ready: false, may_write: true, problem: undefined });
   /** @type {Map<number, Followed>} by their handles */
@@ -210,9 +210,7 @@ export class Driver {
     this.refresh();
     for (const each of this.#waits) if (each()) this.#waits.delete(each);
     if (!this.#has_server) this.#alarm[this.#waits.size === 0 ? "unref" : "ref"]?.();  // so that Node.js can end
-    if (this.core.trapped || exports.ban(number) !== deleted) return;
-    this.is_deleted = true;
-    this.end(new Error("the space was deleted"), "discard").catch(() => {});  // the next visit tries again
+    if (!this.core.trapped && exports.ban(number) === deleted) this.end(new Error("the space was deleted"), "discard").catch(() => {});  // the next visit tries again
   };
 
   /** An alarm that rings too early costs less than setting it for each write. @param {number} pause */
@@ -276,9 +274,9 @@ export class Driver {
 
   /** @type {(saved: boolean, kept: boolean) => void} */
   #publish(saved, kept) {
-    const { core: { exports, number }, ended } = this, has_no_copy = this.is_deleted || ended?.name === "Discarded";
+    const { core: { exports, number }, ended } = this;
     /** @type {Status} */
-    const now = ended ? { ...this.status, connected: false, kept: this.status.kept && !has_no_copy, may_write: false, problem: ended.message } : {
+    const now = ended ? { ...this.status, connected: false, kept: this.status.kept && !this.is_dropped, may_write: false, problem: ended.message } : {
       connected: exports.connected(number) !== 0, saved, kept, ready: !this.#has_server || exports.complete(number) !== 0, may_write: exports.ban(number) === 0,
       problem: this.#problems.storage || this.#problems.server || undefined,
     };
@@ -337,6 +335,7 @@ export class Driver {
   /** Ends the space at once. @type {(reason: Error, how: "close" | "discard") => Promise<void>} */
   async end(reason, how) {
     this.hand_over();
+    this.is_dropped ||= how === "discard" || reason.name === "Discarded";
     if (!this.ended) this.#stop(reason, false);
     await this.#store?.[how]();
   }

@@ -163,7 +163,7 @@ class Space extends EventTarget {
     await this.#wait(what, () => reached() || refused(), timeout);
     if (where === "saved" && !reached()) throw Object.assign(new Error(`${what}: ${this.status.problem}`), { name: "TimeoutError" });
     const lost = core.call("take_discarded", 0, start);
-    if (!lost && this.#driver.is_deleted) throw this.#driver.ended;
+    if (!lost && this.#driver.is_dropped) throw this.#driver.ended;
     if (!lost) return;
     this.#driver.turn();  // stores that it is reported
     throw Object.assign(new Error(lost), { name: "Erased" });

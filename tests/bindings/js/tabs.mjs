@@ -99,6 +99,15 @@ test("discard ends the space in all tabs, and leaves nothing", async (t) => {
   assert.deepEqual(await one.evaluate("indexedDB.databases()"), []);
 });
 
+test("sync fails in a tab that another one has told to drop its copy, since the space may be deleted", async (t) => {
+  const hub = await server(), { tab } = await tabs(t, [hub]), [one, two] = [await tab(), await tab()];
+  await two.evaluate("space.counter('hits').add(), space.sync()");
+  await until(() => two.evaluate("space.status.saved"), true);
+  await one.evaluate("space.discard()");
+  await until(() => two.evaluate("space.status.problem"), "the space was discarded in another tab");
+  await assert.rejects(two.evaluate("space.sync()"), /discarded in another tab/);
+});
+
 test("a presence lasts in a tab whose timers do not run", async (t) => {
   const hub = await server(), hidden = await (await tabs(t, [hub])).tab(), bob = await (await tabs(t, [hub])).tab({ user: "bob" });
   await hidden.evaluate("space.presence('here').set('ann'), setTimeout = () => 0");
