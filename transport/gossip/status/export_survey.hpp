@@ -52,7 +52,7 @@ class export_survey {
   /// meanwhile.
   std::optional<export_wait::fetch> progress(instant now);
   /// The nodes that may keep confirmed writes which no answer shows: voters that are dead, have left for now
-  /// or are silent, such leaves with a disk, seeds that are down, and the server of a client.
+  /// or are silent, dead or silent leaves with a disk, seeds that are down, and the server of a client.
   std::set<std::string> silent_nodes(instant now) const;
 
  private:
