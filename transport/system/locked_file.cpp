@@ -6,8 +6,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include <array>
+#include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <span>
 
 #include <hearsay/node/detail/fork.hpp>
@@ -45,9 +46,12 @@ std::optional<locked_file> locked_file::try_lock(const std::filesystem::path& pa
 }
 
 std::string locked_file::text_of(const std::filesystem::path& path) {
-  std::array<char, 1024> text{};
   const auto file = open_file::existing(path);
-  return {text.data(), file ? file->read(0, std::as_writable_bytes(std::span(text))).size() : 0};
+  if (!file) return {};
+  // The margin is for a file that its owner writes just now.
+  std::string text(std::min<std::uint64_t>(file->size() + 1024, 1 << 20), '\0');
+  text.resize(file->read(0, std::as_writable_bytes(std::span(text))).size());
+  return text;
 }
 
 void locked_file::write(std::string_view text) const {

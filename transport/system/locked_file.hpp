@@ -18,7 +18,7 @@ class locked_file {
  public:
   /// Returns nothing if the file is locked, or does not exist and is not to be created. See `create_file`.
   static std::optional<locked_file> try_lock(const std::filesystem::path& path, bool creates = true);
-  /// The first kilobyte of a file. Empty if there is none.
+  /// The content of a file, up to 1 MiB. Empty if there is none.
   static std::string text_of(const std::filesystem::path& path);
 
   /// Replaces the content. A reader can see a mixture of both for a moment.

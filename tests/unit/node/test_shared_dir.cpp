@@ -388,6 +388,13 @@ TEST_CASE_METHOD(shared_folder_test, "a process reports a keeper that lacks its 
   CHECK(eventually([&] { return !is_reported(); }));
 }
 
+TEST_CASE_METHOD(shared_folder_test, "processes read all of a long list of seeds") {
+  fs::create_directories(path);
+  const std::string seeds(20'000, 's');
+  hearsay::transport::locked_file::try_lock(path + "/keeper.options")->write(seeds);
+  CHECK(hearsay::transport::locked_file::text_of(path + "/keeper.options").size() == seeds.size());
+}
+
 /// A folder that one process has kept without seeds, and another machine that has counted 5 visits.
 struct second_machine_test : shared_folder_test {
   second_machine_test() {
