@@ -369,12 +369,13 @@ TEST_CASE_METHOD(shared_folder_test, "a stopped process keeps nobody from adding
   CHECK_NOTHROW(process.add_peer(other.endpoint()));
 }
 
-TEST_CASE_METHOD(shared_folder_test, "a process reports a keeper that lacks its seed") {
+TEST_CASE_METHOD(shared_folder_test, "a process reports a lone keeper that lacks its seed") {
   auto here = options();
   here.secret = hearsay::key_pair().secret();
   const node other({.name = "other", .secret = here.secret});
   const node third({.name = "third", .secret = here.secret});
-  if (GENERATE(false, true)) here.seeds = {third.endpoint()};
+  const bool is_alone = GENERATE(true, false);
+  if (!is_alone) here.seeds = {third.endpoint()};
   auto old = std::make_unique<node>(here);
   here.seeds.push_back(other.endpoint());
   const node deployed(here);
@@ -383,8 +384,10 @@ TEST_CASE_METHOD(shared_folder_test, "a process reports a keeper that lacks its 
       return each.text.find("lacks the seed") != std::string::npos;
     });
   };
-  CHECK(is_reported());
-  old.reset();
+  if (is_alone) {
+    CHECK(is_reported());
+    old.reset();
+  }
   CHECK(eventually([&] { return !is_reported(); }));
 }
 

@@ -12,6 +12,7 @@
 #include <hearsay/gossip/detail/object/listeners.hpp>
 
 #include "transport/keys/secret.hpp"
+#include "transport/membership/votes.hpp"
 #include "transport/node/folder/folder_conditions.hpp"
 #include "transport/system/calls.hpp"
 
@@ -194,6 +195,16 @@ bool shared_folder::has_heard_since(instant time) const {
   return heard;
 }
 
+bool shared_folder::knows_other_machine(const keeper_note& keeper) const {
+  bool found = false;
+  mirror_->run([&](const gossip::engine& engine) {
+    found = std::ranges::any_of(engine.members(), [&](const auto& each) {
+      return membership::has_vote(each.second) && each.second.profile.name != keeper.name;
+    });
+  });
+  return found;
+}
+
 void shared_folder::watch() {
   for (std::unique_lock lock(mutex_); !ends_;) {
     lock.unlock();
@@ -244,7 +255,8 @@ std::string shared_folder::about_seeds() const {
   if (!note) return {};
   if (!note->silent_seed.empty()) return note->silent_seed;
   for (const std::string& each : options_.unused_seeds()) {
-    if (added_.contains(each)) continue;
+    // A deployment that adds a seed may wait for the health of new processes before it ends the keeper.
+    if (added_.contains(each) || knows_other_machine(*note)) continue;
     return fmt::format(
         "process {} keeps the folder {}, and lacks the seed {} of this process, so nobody dials it. Restart "
         "that process with the same options",

@@ -103,6 +103,7 @@ class shared_folder {
   void dial(runner& from, const keeper_note& keeper) const;
   bool is_in_reach() const { return followed_.answered || steady_now() - followed_.since < contact_limit_; }
   bool has_heard_since(instant time) const;
+  bool knows_other_machine(const keeper_note& keeper) const;
   void watch();
 
   const folder_options options_;
