@@ -39,6 +39,8 @@ class condition {
   const argument_list arguments;
   /// True for a `sync` of the program, which fails if an erasure has discarded updates.
   bool reports_discards = false;
+  /// The earliest timeout of the calls that wait. It is known before the first look.
+  instant first_end = instant::max();
 };
 
 /// How a wait has ended.

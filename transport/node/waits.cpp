@@ -45,6 +45,7 @@ std::shared_ptr<waits::group> waits::add(std::unique_ptr<condition>& what, insta
   std::shared_ptr<group> joined = place->second;
   if (is_first) joined->what = std::move(what);
   const bool ends_first = is_first || end < joined->by_end.begin()->first;
+  if (ends_first) joined->what->first_end = end;
   joined->by_end.emplace(end, std::move(who));
   lock.unlock();
   if (ends_first) mail_.wake();

@@ -464,6 +464,15 @@ TEST_CASE_METHOD(second_machine_test, "sync ends although the program keeps addi
   CHECK(saved.get());
 }
 
+TEST_CASE_METHOD(second_machine_test, "a new peer that is down does not use up the timeout of sync") {
+  // Each attempt has a new peer, and so would fail if it waited for that as long as a patient call does.
+  CHECK(eventually([&] {
+    first->add_peer(node({.secret = here.secret}).endpoint());
+    visits(*first).update(plus(1));
+    return first->sync(1, 500ms).enough;
+  }));
+}
+
 TEST_CASE_METHOD(second_machine_test, "no process waits for a seed that its folder has forgotten") {
   const std::string seed = other.endpoint();
   other.set_online(false);

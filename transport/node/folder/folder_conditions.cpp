@@ -24,7 +24,8 @@ condition::progress in_folder::look(gossip::engine& engine, instant now, bool st
   // A new seed can bring an earlier erasure. Only this process can let its updates outlive that, and it may
   // end after this wait.
   if (!seed_end_)
-    seed_end_ = now + std::min(for_seed_, folder_keeper::seed_patience - folder_.since_new_seed());
+    seed_end_ =
+        now + std::min((first_end - now) / 2, folder_keeper::seed_patience - folder_.since_new_seed());
   if (!call_.has_begun() && now < *seed_end_ && !folder_.shows_added_seeds(engine))
     return {.next = std::min(now + seed_pause, *seed_end_)};
   // The keeper may have confirmed the updates in a folder that is gone. It notices that at its next commit.
@@ -75,6 +76,7 @@ folder_copies::folder_copies(shared_folder& folder, std::size_t copies)
 }
 
 condition::progress folder_copies::look(gossip::engine& engine, instant now, bool stopped) {
+  shown_.first_end = first_end;
   progress so_far = shown_.look(engine, now, stopped);
   for (auto* const step : {&second_, &wanted_}) {
     if (!*step || !so_far.found.enough) continue;

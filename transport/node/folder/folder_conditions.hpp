@@ -16,12 +16,9 @@ class in_folder final : public condition {
  public:
   using reach = folder_roll_call::reach;
 
-  /// First waits for the data of a seed that was just added, at most for the time `for_seed`.
-  in_folder(shared_folder& folder, reach wanted, gossip::duration for_seed = folder_keeper::seed_patience)
-      : condition({static_cast<std::uint64_t>(wanted)}),
-        folder_(folder),
-        call_(wanted),
-        for_seed_(for_seed) {}
+  /// First waits for the data of a seed that was just added, at most for half of the timeout.
+  in_folder(shared_folder& folder, reach wanted)
+      : condition({static_cast<std::uint64_t>(wanted)}), folder_(folder), call_(wanted) {}
 
   progress look(gossip::engine& engine, instant now, bool stopped) override;
   void check_failure(const gossip::engine& engine) const override;
@@ -29,7 +26,6 @@ class in_folder final : public condition {
  private:
   shared_folder& folder_;
   folder_roll_call call_;
-  const gossip::duration for_seed_;
   std::optional<instant> seed_end_;  // of that wait
 };
 

@@ -310,9 +310,8 @@ bool shared_folder::stop() noexcept {
   mirror_->drain();
   if (const std::lock_guard alone(stopping_); !ends_) {
     try {
-      const gossip::duration limit = options_.stop_timeout().value_or(patience);
-      const instant end = steady_now() + limit;
-      auto saving = std::make_unique<in_folder>(*this, in_folder::reach::keeper, limit / 2);
+      const instant end = steady_now() + options_.stop_timeout().value_or(patience);
+      auto saving = std::make_unique<in_folder>(*this, in_folder::reach::keeper);
       saved_ = detail::lock_count::held == 0 && mirror_->waiting().wait(std::move(saving), end).enough;
       if (!saved_) mirror_->out().log().write("the last updates are not saved: " + about_keeper());
     } catch (const std::exception& error) {
