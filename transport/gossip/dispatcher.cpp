@@ -242,6 +242,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   if (body.time != 0) with_.clocks.on_time(*remote, body.time, now);
   with_.folder.on_hello(*remote, body, now);
   with_.catching_up.on_hello(*remote, body, now);
+  with_.delivery.on_hello(sender, body);
   const hello answer = with_.survey.on_hello(*remote, body, now);
   if (!body.answer) with_.out.answer(body.endpoint, answer);
   with_.rounds.on_hello(sender);

@@ -119,6 +119,8 @@ class delivery {
 
   /// Takes a confirmation, or passes it on. Throws `decode_error`.
   void on_confirmation(replica_id sender, const confirmation& body, instant now);
+  /// See `holders::on_hello`.
+  void on_hello(replica_id sender, const hello& body) { with_.holders.on_hello(sender, body); }
   /// Takes the sequences after which a peer requests batches.
   void on_request(peer& from, std::span<const version_vector::entry> missing, instant now);
   /// Notes that a peer has got more of this node's data, so that `leave` and `stop` go on.

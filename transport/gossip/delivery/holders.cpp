@@ -111,6 +111,20 @@ void holders::ask(replica_id who, const peer& via, std::span<const mark* const> 
     with_.out.send(via.endpoint, *known.asked);
 }
 
+void holders::ask_status(const peer& old) {
+  record& known = records_[old.id];
+  known.status_fails = known.status_fails.value_or(false);
+  with_.out.send(old.endpoint, hello{.endpoint = with_.options.endpoint,
+                                     .abilities = hello::asks_status,
+                                     .asked_at = with_.identity.wall()});
+}
+
+void holders::on_hello(replica_id who, const hello& body) {
+  const auto found = records_.find(who);
+  if (found == records_.end() || !found->second.status_fails || body.release == 0) return;
+  found->second.status_fails = found->second.cannot_save = (body.abilities & hello::cannot_save) != 0;
+}
+
 bytes holders::describe(const object_key& erased) const {
   const bytes stored = erasure_of(with_.objects, erased.name);
   if (stored.empty()) return {};
@@ -186,7 +200,7 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   known.leaving = body.leaving;
   known.voters = body.voters;
   known.said = standing::in(body.standing);
-  known.cannot_save = (body.standing & hello::cannot_save) != 0;
+  known.cannot_save = (body.standing & hello::cannot_save) != 0 || known.status_fails == true;
   all &= !known.cannot_save;
   // Nobody knows the deadlines of the entries that the holder waits for. A node that lacks them, too, cannot
   // help.

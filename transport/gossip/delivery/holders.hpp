@@ -98,6 +98,10 @@ class holders {
 
   /// Sends the next inquiry to `who` through the peer `via`, or repeats the last one.
   void ask(replica_id who, const peer& via, std::span<const mark* const> marks, instant now);
+  /// Asks a node of version 0.4 for its status. Only that says if its storage has failed since it has saved.
+  void ask_status(const peer& old);
+  /// Takes the answer to that.
+  void on_hello(replica_id who, const hello& body);
   /// Answers an inquiry. The caller adds what concerns the members.
   confirmation answer(const inquiry& asked, instant now);
   /// Takes an answer, and enters its eras. Returns true if the holder has more than before. Throws
@@ -131,6 +135,7 @@ class holders {
     std::size_t next_origin = 0;  // to ask about, if they exceed an inquiry
     duration pause{0};            // doubles while the answers bring nothing new
     bool has_shown_vector = false;
+    std::optional<bool> status_fails{};  // nothing without `ask_status`
   };
 
   bool awaits_entries() const;
