@@ -511,8 +511,10 @@ void delivery::ask(replica_id who, std::span<const mark* const> marks, instant n
   if (with_.holders.of(who).next_question <= now) {
     // If the holder had to request the batches, it could confirm them only in the answer to a later inquiry.
     if (via->id == who) with_.rounds.send_own(who, with_.holders.of(who).kept.at(with_.identity.id()), now);
-    // The answer comes before the confirmation, after which this node's disk may be wiped.
-    if (const auto said = with_.standings.of(*via); leave_ && via->id == who && said && !said->told)
+    // The answer comes before the confirmation, after which this node's disk may be wiped. A node that keeps
+    // its disk does not ask, because a disk that is only slow gives the same answer.
+    const bool retires = leave_ && !with_.group->plans_return();
+    if (const auto said = with_.standings.of(*via); retires && via->id == who && said && !said->told)
       with_.holders.ask_status(*via);
     with_.holders.ask(who, *via, marks, now);
     if (via->answers_inquiries == false) {

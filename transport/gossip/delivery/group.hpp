@@ -104,6 +104,7 @@ class group {
   void leave() { detector_.leave(); }
   /// Lets `announce_leave` add that this node may start again, if it has a storage.
   void plan_return() { returns_ = with_.options.storage != nullptr; }
+  bool plans_return() const { return returns_; }
   /// Announces that this node has left.
   void announce_leave(instant now);
   /// The failure detector.
