@@ -107,8 +107,10 @@ class Clients:
 
 
 @pytest.mark.parametrize("name", SERVERS)
-def test_a_site_counts_exactly_and_knows_its_users(settings, name):
+def test_a_site_counts_exactly_and_knows_its_users(tmp_path, settings, name):
     require(SERVERS[name])
+    starts = tmp_path / "starts"
+    settings["env"]["UWSGI_HOOK_MASTER_START"] = f"append:{starts} x"
     with socket.create_server(("127.0.0.1", 0)) as listening:
         clients = Clients(listening.getsockname())
 
@@ -120,18 +122,25 @@ def test_a_site_counts_exactly_and_knows_its_users(settings, name):
             keeper = note and int(note[1])
             os.kill(keeper if keeper in clients.workers else clients.workers[-1], signal.SIGKILL)
 
+        def await_master(number):
+            """uWSGI ignores SIGTERM while its master starts, also after SIGHUP. Visits end the workers that have missed that signal."""
+            if name.startswith("uwsgi"):
+                until(lambda: clients.visit() or len(starts.read_text()), number)
+
         with serve() as server:
             clients.run(VISITS // 3)
             assert 0 <= visits_in(settings) - clients.counts["confirmed"] <= clients.counts["unconfirmed"]
             clients.run(VISITS // 3, kill_a_worker)
             if name != "uvicorn":  # this version has no reload
                 clients.run(VISITS // 3, lambda: server.send_signal(signal.SIGHUP))
+            await_master(2)
             with serve() as successor:
                 clients.run(VISITS // 3, server.terminate)
                 server.wait(PATIENCE)
                 confirmed = clients.counts["confirmed"]
                 clients.run(4)  # the old workers may have served all visits so far
                 assert clients.counts["confirmed"] > confirmed
+                await_master(3)
                 successor.terminate()
                 successor.wait(PATIENCE)
     print(clients.counts, len(set(clients.workers)), "workers")
