@@ -391,11 +391,12 @@ TEST_CASE_METHOD(shared_folder_test, "a process reports a lone keeper that lacks
   CHECK(eventually([&] { return !is_reported(); }));
 }
 
-TEST_CASE_METHOD(shared_folder_test, "processes read all of a long list of seeds") {
+TEST_CASE_METHOD(shared_folder_test, "processes read a long list of seeds, up to 1 MiB") {
   fs::create_directories(path);
-  const std::string seeds(20'000, 's');
+  const std::string seeds(GENERATE(20'000U, 2'000'000U), 's');
   hearsay::transport::locked_file::try_lock(path + "/keeper.options")->write(seeds);
-  CHECK(hearsay::transport::locked_file::text_of(path + "/keeper.options").size() == seeds.size());
+  CHECK(hearsay::transport::locked_file::text_of(path + "/keeper.options").size() ==
+        std::min<std::size_t>(seeds.size(), 1 << 20));
 }
 
 /// A folder that one process has kept without seeds, and another machine that has counted 5 visits.
