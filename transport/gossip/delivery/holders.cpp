@@ -114,9 +114,7 @@ void holders::ask(replica_id who, const peer& via, std::span<const mark* const> 
 void holders::ask_status(const peer& old) {
   record& known = records_[old.id];
   known.status_fails = known.status_fails.value_or(false);
-  with_.out.send(old.endpoint, hello{.endpoint = with_.options.endpoint,
-                                     .abilities = hello::asks_status,
-                                     .asked_at = with_.identity.wall()});
+  with_.out.ask_status(old.endpoint, with_.identity.wall());
 }
 
 void holders::on_hello(replica_id who, const hello& body) {

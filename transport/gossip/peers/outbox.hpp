@@ -49,6 +49,11 @@ class outbox {
       body.abilities |= hello_bits::has_latest_stamp, body.asked_at = latest_stamp_;
     send(endpoint, hello::id, wire::encode(body));
   }
+  /// Queues a hello that asks for the status of a peer. The answer repeats `asked_at`.
+  void ask_status(const std::string& endpoint, std::uint64_t asked_at) {
+    send(endpoint,
+         hello{.endpoint = options_.endpoint, .abilities = hello::asks_status, .asked_at = asked_at});
+  }
   /// Queues a vector. One that names its reader gets the caveats of this engine.
   void send(const std::string& endpoint, full_vector body) {
     if (body.reader != 0) body.caveats = standing_.caveats();

@@ -32,9 +32,7 @@ void rejoining::tick(instant now) {
   next_ = now + std::chrono::milliseconds(250);
   for (const replica_id who : with_.seeds.nodes()) {
     const peer& keeper = *with_.peers.find(who);
-    with_.out.send(
-        keeper.endpoint,
-        hello{.endpoint = with_.options.endpoint, .abilities = hello::asks_status, .asked_at = asked_at_});
+    with_.out.ask_status(keeper.endpoint, asked_at_);
     with_.rounds.ask_vector(keeper, now);
   }
 }

@@ -87,9 +87,7 @@ void survey::ask(const peer& remote, instant now) {
   known.asked = now;
   known.awaited = known.awaited.value_or(now);
   if (std::ranges::count(last_asked_, remote.id) == 0) last_asked_.push_back(remote.id);
-  with_.out.send(remote.endpoint, hello{.endpoint = with_.options.endpoint,
-                                        .abilities = hello::asks_status,
-                                        .asked_at = with_.identity.wall()});
+  with_.out.ask_status(remote.endpoint, with_.identity.wall());
   with_.rounds.ask_vector(remote, now);
 }
 
