@@ -297,7 +297,7 @@ void dispatcher::on_digest(peer& from, const digest& body, instant now) {
 }
 
 void dispatcher::on_fetch(peer& from, fetch body, instant now) {
-  with_.delivery.progressed(now);
+  with_.ending.progressed(now);
   with_.dead.on_fetch(from, now);
   with_.comparison.on_fetch(from, body, now);
   with_.answers.on_fetch(from, std::move(body), now);
@@ -305,7 +305,7 @@ void dispatcher::on_fetch(peer& from, fetch body, instant now) {
 
 // A peer that waits for its turn confirms nothing until then, so each answer is a step towards that.
 void dispatcher::note_answer(const peer& from, instant now) {
-  if (with_.comparison.owes_turn() && with_.comparison.awaits(from)) with_.delivery.progressed(now);
+  if (with_.comparison.owes_turn() && with_.comparison.awaits(from)) with_.ending.progressed(now);
 }
 
 void dispatcher::on_offer(peer& from, const offer& body, instant now) {
@@ -346,7 +346,7 @@ void dispatcher::on_update(replica_id sender, peer* from, update body, instant n
 }
 
 void dispatcher::on_exchange(peer& from, exchange body, instant now) {
-  with_.delivery.on_request(from, body.missing, now);
+  with_.ending.on_request(from, body.missing, now);
   if (std::ranges::find(body.runs, from.id, &origin_run::origin) != body.runs.end())
     with_.policy.met(from.id);
   with_.rounds.on_exchange(from, std::move(body), now);
@@ -383,7 +383,7 @@ void dispatcher::on_fragment(peer& from, fragment body, instant now) {
 void dispatcher::on_next(peer& from, next_fragment body, instant now) {
   if (body.time == 0) throw decode_error("a request for a fragment has no time");
   if (body.of.is != large_item::sort::file) {
-    with_.delivery.progressed(now);
+    with_.ending.progressed(now);
     with_.dead.on_fetch(from, now);
     with_.fragments.on_request(from, body, now);
   } else if (take_file_) {

@@ -65,6 +65,7 @@ class dispatcher {
     gossip::succession& succession;
     const std::unique_ptr<gossip::group>& group;
     gossip::inquiries& inquiries;
+    gossip::ending& ending;
     gossip::delivery& delivery;
     clock_watch& clocks;
     folder_clock& folder;

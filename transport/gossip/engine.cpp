@@ -239,14 +239,14 @@ void engine::stop(std::optional<duration> timeout, instant now, bool for_good) {
   parts_->succession.end(false, now);
   if (!parts_->joining.done()) parts_->comparison.stay_behind();
   parts_->presences.withdraw(now);
-  parts_->delivery.stop(timeout, for_good, now);
+  parts_->ending.stop(timeout, for_good, now);
 }
 
-bool engine::stopped() const { return parts_->delivery.stopped(); }
+bool engine::stopped() const { return parts_->ending.stopped(); }
 
-std::string engine::close(instant now) { return parts_->delivery.close(now); }
+std::string engine::close(instant now) { return parts_->ending.close(now); }
 
-bool engine::waiting() const { return parts_->delivery.active(); }
+bool engine::waiting() const { return parts_->waits.active(); }
 
 export_wait engine::prepare_export(instant now) {
   parts_->exports.begin(now);
@@ -334,7 +334,7 @@ void engine::set_tags(membership::tag_map tags, instant now) {
 void engine::leave(instant now) {
   joined(*parts_);
   parts_->succession.end(false, now);
-  parts_->delivery.leave(now);
+  parts_->ending.leave(now);
 }
 
 void engine::leave_for_now(instant now) {
@@ -345,10 +345,10 @@ void engine::leave_for_now(instant now) {
 void engine::forget(const std::string& name, instant now) { joined(*parts_).forget(name, now); }
 
 bool engine::handed_over() const {
-  return parts_->delivery.handed_over() && parts_->ledger.own.unsent().empty();
+  return parts_->ending.handed_over() && parts_->ledger.own.unsent().empty();
 }
 
-bool engine::left(instant now) const { return parts_->delivery.left(now); }
+bool engine::left(instant now) const { return parts_->ending.left(now); }
 
 std::map<replica_id, std::uint64_t> engine::unacknowledged() const {
   return parts_->group ? parts_->group->unacknowledged() : std::map<replica_id, std::uint64_t>();
@@ -383,7 +383,7 @@ void engine::call_roll(const std::shared_ptr<roll_call>& call, instant now) {
   parts_->delivery.call_roll(call, now);
 }
 
-bool engine::knows_members() const { return parts_->delivery.knows_members(); }
+bool engine::knows_members() const { return parts_->members.are_known(); }
 
 std::shared_ptr<const copy_count> engine::count_all_voters(instant now) {
   if (!role_rules(options_).relies_on_server) joined(*parts_);
@@ -476,7 +476,9 @@ void engine::adopt_writes_of(const engine& other) {
   if (parts_->ledger.recorder) parts_->ledger.recorder->copied();  // so that a write takes the note along
 }
 
-bool engine::is_confirmed() const { return !pending() && parts_->delivery.is_confirmed(); }
+bool engine::is_confirmed() const {
+  return !pending() && parts_->waits.confirmed() >= parts_->ledger.written.number;
+}
 
 bool engine::is_written() const {
   const auto& records = parts_->ledger.recorder;
@@ -539,7 +541,7 @@ const peer_table& engine::peers() const { return parts_->peers; }
 const counters& engine::stats() const { return parts_->stats; }
 
 void engine::require_sent() const {
-  if (parts_->delivery.has_late_updates()) throw storage_error("updates are not saved: the node has stopped");
+  if (parts_->waits.has_late_updates()) throw storage_error("updates are not saved: the node has stopped");
   const auto all = parts_->ledger.own.unsent();
   if (all.empty()) return;
   throw storage_error(fmt::format(

@@ -96,30 +96,35 @@ struct engine_parts {
   gossip::inquiries inquiries{{options, identity, ledger.origins, ledger.durability, peers, out, joining,
                                rounds, pushes, dead, holders, group},
                               [this](confirmation& answer) { delivery.describe(answer); }};
-  gossip::delivery delivery{{options,
-                             identity,
-                             ledger.origins,
-                             ledger.versions,
-                             ledger.gaps,
-                             ledger.postponed,
-                             ledger.flushes,
-                             ledger.written,
-                             ledger.discards,
-                             ledger.own,
-                             ledger.survivors,
-                             ledger.durability,
-                             peers,
-                             out,
-                             seeds,
-                             standings,
-                             joining,
-                             rounds,
-                             holders,
-                             inquiries,
-                             group,
-                             succession,
-                             ledger.copied,
-                             comparison}};
+  member_view members{{ledger.postponed, peers, seeds, standings, joining, holders, group}};
+  mark_waits waits{{identity, ledger.versions, ledger.flushes, ledger.written, ledger.own, ledger.durability,
+                    peers, standings, rounds, holders, group, succession}};
+  gossip::ending ending{{options,
+                         identity,
+                         ledger.origins,
+                         ledger.versions,
+                         ledger.gaps,
+                         ledger.flushes,
+                         ledger.written,
+                         ledger.discards,
+                         ledger.own,
+                         ledger.durability,
+                         ledger.copied,
+                         peers,
+                         out,
+                         seeds,
+                         standings,
+                         comparison,
+                         joining,
+                         holders,
+                         inquiries,
+                         group,
+                         succession,
+                         members,
+                         waits}};
+  gossip::delivery delivery{{options, identity, ledger.gaps, ledger.written, ledger.discards, ledger.own,
+                             ledger.survivors, peers, standings, joining, rounds, holders, inquiries, group,
+                             members, waits, ending}};
 
   // status/
   gossip::survey survey{{options, identity, ledger.log, ledger.origins, ledger.versions, ledger.objects,
@@ -142,8 +147,8 @@ struct engine_parts {
   gossip::dispatcher dispatcher{{options,    stats,      events,      identity,  ledger.origins, peers,
                                  out,        fragments,  seeds,       presences, contacts,       answers,
                                  comparison, joining,    catching_up, dead,      folds,          rounds,
-                                 tickets,    succession, group,       inquiries, delivery,       clocks,
-                                 folder,     ids,        policy,      limits,    survey}};
+                                 tickets,    succession, group,       inquiries, ending,         delivery,
+                                 clocks,     folder,     ids,         policy,    limits,         survey}};
 
  private:
   loaded load_storage(start how, instant now);

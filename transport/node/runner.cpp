@@ -10,7 +10,7 @@
 
 #include <hearsay/gossip/detail/object/listeners.hpp>
 
-#include "transport/gossip/delivery/delivery.hpp"
+#include "transport/gossip/delivery/ending.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/node/checked_options.hpp"
 #include "transport/node/conditions.hpp"
@@ -92,9 +92,7 @@ void runner::start_threads() {
 }
 
 // Listeners may write. They may also wait for the node, and only its end releases them.
-void runner::drain() noexcept {
-  out_->drain(std::min(options_.stop_timeout, gossip::delivery::stop_patience));
-}
+void runner::drain() noexcept { out_->drain(std::min(options_.stop_timeout, gossip::ending::stop_patience)); }
 
 void runner::end_thread(bool for_good) noexcept {
   if (for_good && !options().storage) leaves_ = true;
@@ -284,7 +282,7 @@ gossip::duration runner::loop() {
     if (busy) mail_->notify();
     if (engine_.stopped() || (end && !link_->online() && !engine_.pending())) {
       engine_.flush(now);  // the disk still gets what came after the call of `stop`
-      return std::clamp(*end - now, {}, gossip::delivery::stop_courtesy);
+      return std::clamp(*end - now, {}, gossip::ending::stop_courtesy);
     }
     const instant invitations_end = admission_ ? admission_->next() : instant::max();
     const bool polls = !disk_ && engine_.awaits_storage();  // a storage of the program wakes nobody

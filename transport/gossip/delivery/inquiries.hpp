@@ -27,7 +27,7 @@
 namespace hearsay::gossip {
 
 /// Answers other nodes that ask which of their batches this node keeps. A hub also passes on the inquiries
-/// and the confirmations of its leaves. `delivery` is the side that asks.
+/// and the confirmations of its leaves. `mark_waits` is the side that asks.
 ///
 /// > An answer waits only for what is about to arrive, and never beyond the asker's next inquiry.
 class inquiries {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// Whether `sync`, `leave` and `stop` have succeeded. These functions have no side effects: `delivery` gathers
-// the facts, and acts on the verdicts. docs/internals/confirmations.md gives an overview.
+// Whether `sync`, `leave` and `stop` have succeeded. These functions have no side effects: `delivery` and
+// `ending` gather the facts, and act on the verdicts. docs/internals/confirmations.md gives an overview.
 #pragma once
 
 #include <cstddef>
@@ -27,7 +27,7 @@ struct sync_facts {
   std::size_t copies = copy_count::majority;  ///< what the caller has asked for
   std::size_t voters = 0;
   bool saved = false;  ///< the updates are in batches, and on this node's disk if it has one
-  bool stays = true;   ///< see `delivery::stays`
+  bool stays = true;   ///< see `ending::stays`
   bool abstains = false;
   std::vector<other> others{};
 };
