@@ -112,7 +112,8 @@ json role_json(const node& of) {
           {"copies_for_child", role.copies_for_child},
           {"standalone", role.standalone},
           {"resumes", role.resumes},
-          {"interchangeable", role.interchangeable}};
+          {"interchangeable", role.interchangeable},
+          {"has_joined", role.has_joined}};
 }
 
 // Likewise. The arguments are the copies and the timeout.

@@ -281,12 +281,19 @@ TEST_CASE("a job waits while its only seed copies the data") {
   CHECK(all.read(seeded::job, set) == token_set{0});
 }
 
-TEST_CASE("a job whose only seed is cut off does not make that seed catch up") {
+TEST_CASE("a job does not catch up with its only seed while that is empty and cut off") {
   seeded all;
+  all.start_all();
+  all.cut({2, seeded::job});
   all.restart(2, all.options);
   all.start_job({seeded::name(2)});
-  CHECK(all.catches_up(seeded::job, 10s));
-  CHECK_FALSE(all.catches_up(2, 5min));
+  CHECK_FALSE(all.catches_up(seeded::job, 5min));
+  CHECK_FALSE(all[2].caught_up());
+  CHECK(all[seeded::job].has_joined());  // a worker of Python starts nevertheless
+  CHECK(all[seeded::job].status(all.now()).ready);
+  all.heal();
+  REQUIRE(all.catches_up(seeded::job, 1min));
+  CHECK(all.read(seeded::job, set) == token_set{0});
 }
 
 TEST_CASE("a restarted cluster catches up with what only one disk has") {

@@ -86,6 +86,7 @@ class cluster : public deployment {
   void export_without_old_member();
   void export_after_absence();
   void interrupt_first_copy();
+  void ask_replaced_seed();
   void return_after_a_day();
   void leave_beside_removed_folder();
   void run_pool_in_outage();

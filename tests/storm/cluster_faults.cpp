@@ -227,6 +227,24 @@ void cluster::interrupt_first_copy() {
   settle();
 }
 
+// A machine is replaced, and cannot reach the others yet. A job on it has only that machine as its seed.
+void cluster::ask_replaced_seed() {
+  process &seed = processes.at(2), &asking = job(0);
+  settle();
+  note(seed.name, "is replaced behind a firewall");
+  replace(seed), replace(asking, false);
+  network.cut({seed.number, asking.number});
+  start(seed);
+  std::vector<std::string> seeds = std::exchange(options_.seeds, {seed.name});
+  start(asking);
+  options_.seeds = std::move(seeds);
+  require(!run(2min, [&] { return asking.node->caught_up(); }), "a job catches up with an empty seed");
+  heal();
+  require(run(15min, [&] { return asking.node->caught_up(); }), "a job does not catch up with its only seed");
+  kill(asking);
+  settle();
+}
+
 // A member misses the erasure of a key for a day, and is killed while it catches up, or when it has
 // confirmed.
 void cluster::return_after_a_day() {
@@ -382,6 +400,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (draw.one_in(8)) run_with_fast_clock();
   if (destroys && draw.one_in(8)) interrupt_first_copy();
   if (destroys && has_three_disks() && draw.one_in(3)) leave_beside_removed_folder();
+  if (destroys && has_three_disks() && draw.one_in(4)) ask_replaced_seed();
   if (has_three_disks() && draw.one_in(4)) export_without_old_member();
   if (has_three_disks() && draw.one_in(2)) return_after_a_day();
   if (has_three_disks() && draw.one_in(4)) restore_beside_paused_members();

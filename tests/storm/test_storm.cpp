@@ -82,7 +82,7 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
                      "exports after an absence", "ends during a first copy", "warns of its export"});
   if (seeds.size() >= 1000)
     demand("cluster", {"loses its folder", "waits for paused members", "exports without an old member",
-                       "returns after a day", "has a worker in an outage"});
+                       "returns after a day", "has a worker in an outage", "is replaced behind a firewall"});
   if (seeds.size() >= 1000) demand("folders", {"adds the first seed"});
   demand("spaces", {"deletes a space", "moves a space", "moves a second space", "frames between tabs",
                     "has a damaged record", "returns", "continued writer ids", "is frozen", "refused waits",

@@ -165,8 +165,10 @@ class Link:
             for seeds in ([], others):
                 for seed in seeds:
                     _native.node_add_peer(made.handle, seed)
-                if interruptibly(lambda: _native.node_catch_up(made.handle, PARENT_ANSWERS_MS, -1)):
-                    return made
+                for quiet_ms in (SEED_ANSWERS_MS, PARENT_ANSWERS_MS - SEED_ANSWERS_MS):
+                    # Nobody catches up with a parent that has not found its cluster. Like that parent, the child begins nevertheless.
+                    if interruptibly(lambda: _native.node_catch_up(made.handle, quiet_ms, -1)) or made.info("_role")["has_joined"]:
+                        return made
                 if not others:
                     break
             if made.role["source"] == "server":

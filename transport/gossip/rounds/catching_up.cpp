@@ -29,7 +29,7 @@ void catching_up::on_hello(const peer& from, const hello& body, instant now) {
   const bool changed = with_.standings.on_hello(from, body);
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_hello(from, changed, now);
   if (const auto said = with_.standings.of(from)) met_abstainer_ |= said->abstains && !is_child(from, *said);
-  if (!changed || vouches_) return;
+  if (!changed || done_) return;
   if (const auto found = sources_.find(from.id); found != sources_.end())
     found->second = {.reached_once = found->second.reached_once};
   pause_ = with_.options.hello_min;
@@ -40,7 +40,7 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
                             const full_vector* whole) {
   if (role_rules(with_.options).starts_caught_up) return with_.partners.on_vector(from, theirs);
   if (whole != nullptr) with_.rejoining.on_vector(from, whole->entries);
-  if (vouches_) return;
+  if (done_) return;
   const bool is_equal = whole != nullptr && with_.goals.is_own(theirs);
   if (is_equal) theirs = {};
   const std::optional<standing> said = with_.standings.of(from);
@@ -68,7 +68,7 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
 void catching_up::on_new_seed() {
   // Its sources knew nothing about the cluster to which this seed may lead.
   if (!std::exchange(provisional_, false)) return;
-  done_ = vouches_ = false;
+  done_ = false;
   pause_ = with_.options.hello_min;
 }
 
@@ -135,9 +135,7 @@ void catching_up::choose(const source_facts& is, instant now) {
   with_.joining.on_other_goal();
   if (!with_.joining.done() || with_.dead.wait_for(*judge, now)) return;
   done_ = true;
-  vouches_ = verdict_.vouches;
   provisional_ = relies_on_loner;
-  if (!vouches_) return;
   sources_.clear();
   next_ = instant::max();
   with_.durability.note_caught_up();
@@ -177,13 +175,13 @@ void catching_up::tick(instant now) {
   with_.dead.tick(now);
   const bool serves = role_rules(with_.options).starts_caught_up;
   // Any other node takes the source with which it catches up.
-  if (vouches_ || serves) with_.dead.replace_judge(now);
+  if (done_ || serves) with_.dead.replace_judge(now);
   if (serves) {
     with_.partners.check();
-    done_ = vouches_ = !with_.partners.is_damaged();
-  } else if (!vouches_ && now < next_look_) {
+    done_ = !with_.partners.is_damaged();
+  } else if (!done_ && now < next_look_) {
     outdated_ = true;
-  } else if (!vouches_) {
+  } else if (!done_) {
     // A look takes time for each peer, and each peer sends frames.
     const auto crowd = static_cast<std::int64_t>(with_.peers.all().size() / 16);
     next_look_ = now + crowd * std::chrono::milliseconds(4);
@@ -192,16 +190,16 @@ void catching_up::tick(instant now) {
     with_.durability.note_sources(with_.seeds.with_data());
     const source_facts is = gather(now);
     choose(is, now);
-    if (!vouches_) ask(is, now);
+    if (!done_) ask(is, now);
   }
   const bool has_disk = with_.options.storage != nullptr;
   // Until a seed answers, a job learns from the jobs that have started earlier whether disks vote.
   const bool disks_vote = with_.seeds.leads_to_disk() || (met_abstainer_ && with_.seeds.unanswered());
   with_.standings.announce({.told = true,
-                            .caught_up = vouches_,
+                            .caught_up = done_,
                             .once_caught_up = with_.durability.had_caught_up(),
-                            .settled = !vouches_ && verdict_.settled,
-                            .may_found = !vouches_ && verdict_.may_found,
+                            .settled = !done_ && verdict_.settled,
+                            .may_found = !done_ && verdict_.may_found,
                             .has_disk = has_disk,
                             .abstains = !has_disk && disks_vote,
                             .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
@@ -219,13 +217,13 @@ bool catching_up::is_stuck() const {
 }
 
 bool catching_up::expects_data(const object_table& objects) const {
-  if (vouches_) return false;
+  if (done_) return false;
   if (!is_stuck() && (with_.seeds.greeted() || with_.seeds.may_answer())) return true;
   // The members that a restarted node remembers may all be gone.
   if (with_.durability.had_caught_up() || with_.seeds.empty()) return false;
   // A node whose only other seed never starts has nobody to catch up with.
   const auto of_program = [](const auto& each) { return !each.first.name.starts_with(reserved_names); };
-  return !verdict_.may_found || !verdict_.vouches || std::ranges::none_of(objects.all(), of_program);
+  return !verdict_.may_found || verdict_.doubted || std::ranges::none_of(objects.all(), of_program);
 }
 
 bool catching_up::is_ready(instant now) {

@@ -56,7 +56,7 @@ class catching_up {
   void tick(instant now);
   instant next() const { return outdated_ ? next_look_ : std::min(next_, with_.dead.next()); }
   /// Makes a `tick` due, because the transport has learned something about a seed.
-  void reconsider() { outdated_ = !vouches_; }
+  void reconsider() { outdated_ = !done_; }
   /// Begins again if the node has caught up only provisionally.
   void on_new_seed();
 
@@ -91,7 +91,6 @@ class catching_up {
   std::map<replica_id, source> sources_;  // of the peers in the verdict
   std::optional<goal> first_copy_;  // of the first peer with data, which may leave before it is a source
   bool done_ = false;
-  bool vouches_ = false;      // see `source_verdict`; until then, the node keeps looking for a source
   bool provisional_ = false;  // it has caught up with a child, or with a peer that is `standing::alone`
   bool ready_ = false;
   bool met_abstainer_ = false;

@@ -61,12 +61,11 @@ source_verdict judge_sources(const source_facts& is) {
 
   verdict.founds = true;
   verdict.peers = those([](const other& each) { return each.seed; });
-  // A seed that misses most of its own seeds must not become a source through this node. A job would copy
-  // from that seed, and the seed would then catch up with the job.
-  verdict.vouches = those([](const other& each) { return each.seed && !each.said.may_found; }).empty();
+  // A seed that misses most of its own seeds has more likely lost its disk, and has not caught up itself.
+  verdict.doubted = !those([](const other& each) { return each.seed && !each.said.may_found; }).empty();
   // A seed that is not settled is about to have more.
   verdict.suffices = those([](const other& each) { return each.seed && !each.said.settled; }).empty() &&
-                     (has_all || (has_half && verdict.vouches));
+                     has_half && !verdict.doubted;
   return verdict;
 }
 

@@ -31,7 +31,7 @@ struct source_verdict {
   std::vector<replica_id> peers{};  ///< whose data this node needs
   bool founds = false;              ///< it needs the data of all of them, and not just of one
   bool suffices = true;             ///< it has then caught up
-  bool vouches = true;              ///< others can catch up with it afterwards
+  bool doubted = false;             ///< one of them has reason to believe that a cluster runs without it
   bool settled = false;             ///< see `standing`; if it `founds`, only once it has the data
   /// It has no reason to believe that a cluster runs without it, so its data may be the start of one.
   bool may_found = false;

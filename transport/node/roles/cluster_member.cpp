@@ -21,10 +21,13 @@ class cluster_member final : public node_role {
   using node_role::node_role;
 
   detail::role_traits traits() const override {
+    bool has_joined = false;
+    if (!stores()) core->run([&](const gossip::engine& engine) { has_joined = engine.has_joined(); });
     return {.copies_to_survive = stores() ? 1U : 2U,
             .standalone = !stores() && core->stats().peers == 0,
             .resumes = stores(),
-            .majority_is_stored = stores()};
+            .majority_is_stored = stores(),
+            .has_joined = has_joined};
   }
 
   std::unique_ptr<condition> copied(std::size_t copies, sync_scope scope) override {
