@@ -256,6 +256,10 @@ TEST_CASE_METHOD(second_machine_test, "a process reports a seed that the keeper 
     return each.text.find("cannot use a seed: the seed lan needs") != std::string::npos;
   };
   CHECK(eventually([&] { return std::ranges::any_of(first->health(), is_refusal); }));
+  CHECK_FALSE(first->catch_up(500ms));
+  first->add_peer(other.endpoint());
+  REQUIRE(first->catch_up(deadline));
+  CHECK(visits(*first).value() == 5);
 }
 
 }  // namespace shared_dir_test

@@ -161,7 +161,10 @@ void folder_keeper::write_note() {
   look_at_seeds();
   if (reached_seed_ != last_seed_) {
     running_->run([this](const gossip::engine& engine) {
-      if (engine.caught_up()) reached_seed_ = last_seed_;
+      // Without another seed, it has only caught up with its own processes.
+      const bool lacks_seed =
+          !refused_seed_.empty() && !running_->seeds().has_other_than(running_->endpoint());
+      if (engine.caught_up() && !lacks_seed) reached_seed_ = last_seed_;
     });
   }
   const bool fails = running_->disk()->failing() && steady_now() >= recovers_until_;
