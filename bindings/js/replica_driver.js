@@ -203,7 +203,7 @@ export class Driver {
     this.#wake_after(this.#retry_at !== 0 && this.#retry_at > performance.now() ? Math.min(pause, this.#retry_at - performance.now()) : pause);
     this.save();
     this.#store?.tell?.(this.counts);
-    let saved = this.counts.saved === this.counts.changes;
+    let saved = this.counts.saved === this.counts.changes && exports.ban(number) !== deleted;
     for (const each of this.others.values()) saved &&= each.saved === each.changes;
     this.#publish(saved, this.#store !== undefined && this.counts.kept === this.counts.changes);
     if (this.status.connected) this.#tokens.on_admitted();
@@ -336,7 +336,8 @@ export class Driver {
   async end(reason, how) {
     this.hand_over();
     this.is_dropped ||= how === "discard" || reason.name === "Discarded";
-    if (!this.ended) this.#stop(reason, false);
+    if (this.ended) this.#publish(false, false), this.refresh();
+    else this.#stop(reason, false);
     await this.#store?.[how]();
   }
 

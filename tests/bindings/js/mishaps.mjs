@@ -230,7 +230,15 @@ test("a deleted space leaves the device", async (t) => {
   await hub.ask("DELETE", "/spaces/list");
   await until(() => [ended.map((each) => each.message), fs.readdirSync(home), diary.value], [["the space was deleted"], [], {}]);
   for (const wait of ["sync", "keep", "catch_up"]) await assert.rejects(space[wait](), { message: "the space was deleted" }, wait);
-  assert.equal(space.status.kept, false);
+  assert.deepEqual([space.status.kept, space.status.saved], [false, false]);
+});
+
+test("a copy that is discarded after its close is not kept", async () => {
+  const home = folder(), space = await open("list", { folder: home });
+  space.counter("hits").add(), await space.close();
+  assert.equal(space.status.kept, true);
+  await space.discard();
+  assert.deepEqual([space.status.kept, fs.readdirSync(home)], [false, []]);
 });
 
 test("after a trap, nothing more is saved, and the space can be opened again", async (t) => {
