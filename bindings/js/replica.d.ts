@@ -171,7 +171,8 @@ export type Immutable<Value> = Value extends object ? { readonly [Key in keyof V
 
 /**
  * What all objects have in common. A write shows at once, with the event "change", or it throws and changes
- * nothing. The error is a TypeError or a RangeError, or `Forbidden`.
+ * nothing. The error is a TypeError or a RangeError, or `Forbidden`. Half a surrogate pair becomes U+FFFD in a
+ * value, and is a TypeError in a key, a path or a name.
  */
 export interface SharedObject {
   /** The name of this object within its space. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // A JSON document of a space, with its undo history. replica.d.ts describes it.
 import { assign, copy, creation, replacement, with_copies } from "./replica_copies.js";
-import { json_of, position, string } from "./replica_module.js";
+import { json_of, position, string, whole_key } from "./replica_module.js";
 import { SharedObject } from "./replica_objects.js";
 import { SharedText } from "./replica_text.js";
 import { DocumentValue } from "./replica_value.js";
@@ -75,7 +75,7 @@ export class JsonDocument extends SharedObject {
   set(path, given) {
     this.#refuse_guess(string("a path", path));
     const { value, as } = typeof given === "object" ? replacement(this, { path }, given) : { value: given };
-    as ? this.carry_out({ do: "set", path, value, as, keep: true }) : this.write("write", path, json_of(value));
+    as ? this.carry_out({ do: "set", path, value, as, keep: true }) : this.write("write", whole_key(path), json_of(value));
   }
   /** @type {(path: string, value: any, before?: any) => void} */
   assign(path, value, before) { this.#refuse_guess(string("a path", path)), assign(this, { path }, value, before); }

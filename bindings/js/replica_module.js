@@ -95,7 +95,23 @@ export function json_of(value, unwraps = false) {
   let text = typeof value === "object" ? JSON.stringify(value, checked) : JSON.stringify(checked("", value));
   if (text === undefined) throw new TypeError(`${String(value)} is no JSON value`);
   if (marked) text = text.replace(marked_digits, "$1");
-  return text.includes("\\ud") ? text.replace(/\\(\\|ud[89a-f]..)/g, (all, rest) => (rest === "\\" ? all : "\ufffd")) : text;
+  if (!text.includes("\\ud")) return text;
+  JSON.parse(text, (key) => whole_key(key));
+  return text.replace(/\\(\\|ud[89a-f]..)/g, (all, rest) => (rest === "\\" ? all : "\ufffd"));
+}
+
+/** Checks a key, a path or a name. Half a surrogate pair would become U+FFFD, and so make two of them equal. @type {<T>(key: T) => T} */
+export function whole_key(key) {
+  if (typeof key === "string" && /\p{Surrogate}/u.test(key))
+    throw new TypeError(`${JSON.stringify(key.slice(-100))} has half a surrogate pair, which no key or name can have. Cut strings between characters`);
+  return key;
+}
+
+/** An operation or a question in JSON. @type {(request: any, unwraps?: boolean) => string} */
+export function request_json(request, unwraps) {
+  whole_key(request.key), whole_key(request.path);
+  if (Array.isArray(request.patch)) for (const each of request.patch) whole_key(each?.path), whole_key(each?.from);
+  return json_of(request, unwraps);
 }
 
 /** @type {(what: string, value: any) => string} */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // The classes for all objects of a space except texts and documents. replica.d.ts describes them.
 import { assign, copy, creation, replacement } from "./replica_copies.js";
-import { json_of, position, string } from "./replica_module.js";
+import { json_of, position, request_json, string, whole_key } from "./replica_module.js";
 import { TreeValue } from "./replica_tree_value.js";
 
 /** @typedef {import("./replica_driver.js").Driver} Driver */
@@ -57,9 +57,9 @@ export class SharedObject extends EventTarget {
     return result;
   }
   /** @param {Record<string, unknown>} operation */
-  carry_out(operation) { return this.write("apply", json_of(operation, (operation.as ?? operation.before_as) !== undefined)); }
+  carry_out(operation) { return this.write("apply", request_json(operation, (operation.as ?? operation.before_as) !== undefined)); }
   /** @param {object} question */
-  ask(question) { return this.driver.core.call("query", this.handle, json_of(question)); }
+  ask(question) { return this.driver.core.call("query", this.handle, request_json(question)); }
 
   /** @param {() => any} writes */
   update(writes) {
@@ -156,7 +156,7 @@ export class Values extends Keyed {
   /** @param {string} key @param {string} value @param {{ lifetime?: number }} [options] */
   set(key, value, options) {
     const lifetime = options?.lifetime;
-    if (lifetime === undefined) this.write("write", string("a key", key), string("a value of a map", value));
+    if (lifetime === undefined) this.write("write", whole_key(string("a key", key)), string("a value of a map", value));
     else this.carry_out({ do: "set", key, value: string("a value of a map", value), lifetime });
   }
   /** @param {string} key */

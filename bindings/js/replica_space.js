@@ -3,7 +3,7 @@
 import { JsonDocument } from "./replica_document.js";
 import { Driver } from "./replica_driver.js";
 import { instance_of } from "./replica_instance.js";
-import { compile, discarded, string } from "./replica_module.js";
+import { compile, discarded, string, whole_key } from "./replica_module.js";
 import { Counter, Counters, Elements, Presence, Tree, Values } from "./replica_objects.js";
 import { send_later, stop_sending } from "./replica_senders.js";
 import { server_address } from "./replica_socket.js";
@@ -102,7 +102,7 @@ class Space extends EventTarget {
 
   /** @type {(kind: string, name: string, make: () => any) => any} */
   #open(kind, name, make) {
-    const key = `${kind === "presence"} ${string("the name of an object", name)}`;
+    const key = `${kind === "presence"} ${whole_key(string("the name of an object", name))}`;
     const found = this.#objects.get(key) ?? { kind, object: make() };
     if (found.kind !== kind) throw new TypeError(`'${name}' is open as a ${found.kind}, not as a ${kind}`);
     this.#objects.set(key, found);
@@ -142,7 +142,7 @@ class Space extends EventTarget {
   /** @param {string} name */
   erase(name) {
     this.#driver.before_write();
-    this.#driver.core.call("command", 0, "erase", string("the name of an object", name));
+    this.#driver.core.call("command", 0, "erase", whole_key(string("the name of an object", name)));
     this.#driver.turn();
   }
 

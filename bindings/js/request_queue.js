@@ -87,6 +87,9 @@ export class RequestQueue {
       if (typeof what !== "function") {
         if (this.#requests.length >= most_requests && !topic)
           throw new Refused(`${most_requests} requests wait for the node already. Try again when it has answered them.`, 429);
+        // It would become U+FFFD, and so make two keys equal.
+        if (/\p{Surrogate}/u.test(`${what.key} ${what.path}`))
+          throw new Refused("A key has half a surrogate pair. Cut strings between characters.", 400);
         what = JSON.parse(as_json({ id: new_id(), ...what }));
       }
       const old = topic ? this.#requests.find((each) => each.topic === topic && each !== this.#current) : undefined;

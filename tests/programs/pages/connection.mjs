@@ -138,6 +138,7 @@ const cases = {
     await page.until(shown, written);
     assert.deepEqual(await page.evaluate(`Promise.all([all[3].set("title", 7).catch(({ status }) => status), all[3].get("title"),
       new Promise((done) => node.addEventListener("refused", () => done(all[3].get("title"))))])`), [400, 7, "Report"]);
+    assert.equal(await page.evaluate('all[3].set("half \\ud83d", "of a pair").catch(({ status }) => status)'), 400);
     await page.evaluate('all[1].delete("a"), all[2].delete("b"), all[3].delete("title"), all[4].delete("c")');
     for (const each of [page, other]) await each.until(shown, [{ value: 2 }, {}, {}, {}, {}]);
   },
