@@ -244,7 +244,9 @@ TEST_CASE_METHOD(second_machine_test, "the write of a brief process outlives an 
     node job(here);
     job.add_peer(other.endpoint());
     visits(job).update(plus(1));
-    if (GENERATE(false, true)) job.sync();
+    const int call = GENERATE(0, 1, 2);
+    if (call == 1) job.sync();
+    if (call == 2) job.sync(1, 10ms);  // too short to wait for the seed
   }
   REQUIRE(first->catch_up(deadline));
   CHECK(eventually([&] { return visits(*first).value() == 1 && visits(other).value() == 1; }));
