@@ -29,8 +29,8 @@ struct members : sim::cluster {
   token_set read(std::size_t i, std::size_t object) {
     return tokens::read((*this)[i], object, tokens::counter_bits, now());
   }
-  bool sync(std::size_t i, std::size_t copies) {
-    return run_until(now() + 20s, [count = (*this)[i].sync(copies, now())] { return count->enough; });
+  bool sync(std::size_t i, std::size_t copies, gossip::duration most = 20s) {
+    return run_until(now() + most, [count = (*this)[i].sync(copies, now())] { return count->enough; });
   }
   /// Returns the error of a `sync`, which has to end.
   std::string discarded(std::size_t i, std::size_t copies = gossip::copy_count::majority) {

@@ -138,7 +138,7 @@ TEST_CASE("the machine of a judge may be switched off once a process of its shar
   all.heal();
   all.restart_away(false);
   REQUIRE(all.run_until(all.now() + 1min, [&] { return all.has_note(); }));
-  if (wait == "sync") REQUIRE((all.write(process, set, 0), all.sync(process, 2)));
+  if (wait == "sync") REQUIRE((all.write(process, set, 0), all.sync(process, 2, 1min)));
   if (wait == "status") REQUIRE(all.is_safe_to_stop(process));
   CHECK(all.on_disk() == live);
 }
@@ -168,6 +168,23 @@ TEST_CASE("an export of a shared folder that has just returned has no dead key")
   const std::size_t copy = all.add_process(1, true);
   REQUIRE(all.run_until(all.now() + 5min, [&] { return all[copy].caught_up(); }));
   CHECK(all.exported(copy) == live);
+}
+
+TEST_CASE("a keeper that has copied from the node of its own export does not take that for its judge") {
+  absence all(true);
+  all.heal();
+  all.restart_away(true);
+  all.cut(0, absence::away), all.cut(absence::away, 0);
+  const std::size_t copy = all.add_process(absence::away, true);
+  const auto has_new_keys = [&](std::size_t i) { return all.read(i, map).contains(2); };
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return has_new_keys(copy); }));
+  all.cut({0});  // so that the copy keeps the dead key
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return has_new_keys(absence::away); }));
+  all.run_for(5s);
+  CHECK(all.has_note());
+  all.heal();
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[absence::away].caught_up(); }));
+  CHECK(all.read(absence::away, map) == live);
 }
 
 TEST_CASE("an export that is disturbed while a judge checks its node has no dead key, or says so") {

@@ -11,7 +11,9 @@ const peer* dead_entries::judge(instant now) const {
   if (!wait_.chosen && role_rules(with_.options).is_judged_by_partners) return nullptr;
   const replica_id who = wait_.chosen.value_or(with_.copies.source_of_old_receipts());
   const peer* const found = who == replica_id{} ? nullptr : with_.peers.find(who);
-  return found == nullptr || with_.standings.is_silent(*found, now) ? nullptr : found;
+  // A process of this folder may have passed on the data of the cluster, but has the dead entries, too.
+  if (found == nullptr || (!wait_.chosen && is_own_process(*found))) return nullptr;
+  return with_.standings.is_silent(*found, now) ? nullptr : found;
 }
 
 replica_id dead_entries::silent_judge(instant now) const {
