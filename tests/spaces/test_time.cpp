@@ -4,6 +4,8 @@
 
 #include <set>
 
+#include <hearsay/crdt/lww_map.hpp>
+
 #include "tests/spaces/one_server.hpp"
 
 namespace spaces_test::time_test {
@@ -79,6 +81,33 @@ TEST_CASE_METHOD(clocks, "a client that has followed a wrong server and backend 
   server.clock_error = 0;
   all.run(25s);
   CHECK(is_right());
+}
+
+TEST_CASE_METHOD(clocks,
+                 "a client that takes a later time catches up with the updates that it had set aside") {
+  const auto map_of = [&](device& at) {
+    return at.engine->open<hearsay::lww_map<std::string, std::string>>("map", all.now);
+  };
+  const auto has_key = [&](device& at) {
+    return map_of(at)->read([](const auto& map) { return map.contains("key"); });
+  };
+  ann.crash();
+  device& bob = joined({"bob"});
+  bob.engine->update(
+      map_of(bob), [](auto& map, auto& me) { map.put(me, "key", "value"); }, all.now);
+  REQUIRE(bob.sync());
+  bob.crash();
+  ann.clock_error = server.clock_error = -day;
+  ann.fixed_token =
+      fmt::format("ann list {} {} {} 0", static_cast<int>(right::write), all.wall() - day, all.wall() + day);
+  ann.start();
+  map_of(ann), all.run(5s);
+  REQUIRE((ann.had(event_kind::future_stamp) && !has_key(ann)));
+  server.clock_error = 0;
+  ann.fixed_token.reset();
+  ann.crash(), ann.start(), map_of(ann);
+  REQUIRE(all.run(1min, [&] { return ann.engine->caught_up(); }));
+  CHECK(has_key(ann));
 }
 
 TEST_CASE_METHOD(clocks, "a jump of the server's clock neither moves nor disconnects a client") {

@@ -404,6 +404,11 @@ void engine::attach(const std::string& endpoint, replica_id id, role as, instant
   if (ban() == write_ban::deleted) return;  // see `drop_copy`
   const bool known = parts_->peers.at(endpoint) != nullptr;
   const peer& remote = parts_->dispatcher.attach(endpoint, id, as, now);
+  if (as == role::server && role_rules(options_).relies_on_server) {
+    // A client may just have taken the time of this server, and must not catch up while it hides what is due.
+    parts_->ledger.postponed.retry_early_ones(now);
+    parts_->ledger.batches.retry(now);
+  }
   if (known || as == role::server) return;
   if (remote.is_client()) hide_log(endpoint);  // it may have what was erased before this user got in
   parts_->rounds.offer_to(remote, now);
