@@ -135,3 +135,7 @@ export function with_own(old, { op, path, from = "", value, seen, from_seen }) {
   if (op === "test" ? !equal(steps.reduce(child, old), value) : op === "remove" && steps.reduce(child, old) === undefined) throw new RangeError("it fails");
   return op === "test" ? old : changed(old, steps, op, value);
 }
+
+/** The keys, paths and names in a request, among values that are no strings. @type {(request: any) => unknown[]} */
+export const keys_in = ({ object, key, path, from, name, patch, marks }) =>
+  [object, key, path, from, name, ...[patch, marks].flatMap((parts) => (Array.isArray(parts) ? parts.flatMap((each) => keys_in(each ?? {})) : []))];

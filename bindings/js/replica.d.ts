@@ -112,7 +112,7 @@ export interface Space extends Emits<{
   warning: CustomEvent<string>;
   /**
    * The space has ended: it was closed, discarded in any tab or deleted, or the module has failed. Later writes throw this error, and reads show
-   * the last values, as does `status.saved`. After `discard`, its name is "Discarded". After that or a deletion, `sync` and `keep` fail.
+   * the last values, as does `status.saved` unless the space was deleted. After `discard`, its name is "Discarded". After that or a deletion, `sync` and `keep` fail.
    */
   close: CustomEvent<Error>;
 }> {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // Loads replica.wasm, and has the errors and the values that pass to and from it.
+import { keys_in } from "./json_value.js";
 
 /** @typedef {string | URL | BufferSource | WebAssembly.Module} Source */
 
@@ -109,8 +110,7 @@ export function whole_key(key) {
 
 /** An operation or a question in JSON. @type {(request: any, unwraps?: boolean) => string} */
 export function request_json(request, unwraps) {
-  whole_key(request.key), whole_key(request.path);
-  if (Array.isArray(request.patch)) for (const each of request.patch) whole_key(each?.path), whole_key(each?.from);
+  for (const each of keys_in(request)) whole_key(each);
   return json_of(request, unwraps);
 }
 

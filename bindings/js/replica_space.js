@@ -225,7 +225,7 @@ function check_names(options) {
 
 /** @type {(platform: Platform, name: string, options?: Options) => Promise<any>} */
 export async function open_on(platform, name, options = {}) {
-  string("the name of a space", name);
+  whole_key(string("the name of a space", name)), whole_key(options.user);
   check_names(options);
   const servers = [options.server ?? []].flat().map((each) => server_address(each, options.allow_insecure_network));
   if (options.server !== undefined) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // The requests of a page that its node has not answered yet; see hearsay.js.
+import { keys_in } from "./json_value.js";
 import { new_id, post } from "./node_request.js";
 
 const most_requests = 10_000;
@@ -88,8 +89,8 @@ export class RequestQueue {
         if (this.#requests.length >= most_requests && !topic)
           throw new Refused(`${most_requests} requests wait for the node already. Try again when it has answered them.`, 429);
         // It would become U+FFFD, and so make two keys equal.
-        if (/\p{Surrogate}/u.test(`${what.key} ${what.path}`))
-          throw new Refused("A key has half a surrogate pair. Cut strings between characters.", 400);
+        if (/\p{Surrogate}/u.test(keys_in(what).join()))
+          throw new Refused("A key or a name has half a surrogate pair. Cut strings between characters.", 400);
         what = JSON.parse(as_json({ id: new_id(), ...what }));
       }
       const old = topic ? this.#requests.find((each) => each.topic === topic && each !== this.#current) : undefined;

@@ -62,10 +62,13 @@ test("a key with half a surrogate pair cannot overwrite another key", async (t) 
   const space = await client(t, null, "ann"), [half, other] = ["a\ud83d", "a\ufffd"];
   const [plan, map, counts, tags] = [space.document("plan"), space.map(other), space.counters("counts"), space.set("tags")];
   plan.set(`/${other}`, 1), map.set(other, "kept"), map.set("a😀", "whole"), counts.add(other), tags.add(other);
+  const notes = space.text("notes");
+  notes.edit(0, 0, "text");
   for (const write of [
     () => map.set(half, "x"), () => map.set(half, "x", { lifetime: 5000 }), () => map.delete(half), () => counts.add(half), () => tags.delete(half),
     () => plan.set(`/${half}`, 2), () => plan.delete(`/${half}`), () => plan.assign("", { [half]: 2 }), () => plan.set("/x", { y: { [half]: 2 } }),
     () => plan.patch([{ op: "move", from: `/${half}`, path: "/x" }]), () => plan.text(`/${half}`), () => space.map(half), () => space.erase(half),
+    () => notes.mark(0, 1, half), () => notes.edit(0, 0, "x", { marks: [{ name: half }] }),
   ]) assert.throws(write, { name: "TypeError", message: /a\\ud83d" has half a surrogate pair/ }, String(write));
   assert.deepEqual([plan.value, [...map.value.values()].sort(), counts.get(other), [...tags]], [{ [other]: 1 }, ["kept", "whole"], 1, [other]]);
 });
