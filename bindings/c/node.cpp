@@ -113,7 +113,7 @@ json role_json(const node& of) {
           {"standalone", role.standalone},
           {"resumes", role.resumes},
           {"interchangeable", role.interchangeable},
-          {"has_joined", role.has_joined}};
+          {"cannot_catch_up", role.cannot_catch_up}};
 }
 
 // Likewise. The arguments are the copies and the timeout.

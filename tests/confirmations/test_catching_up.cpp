@@ -289,11 +289,44 @@ TEST_CASE("a job does not catch up with its only seed while that is empty and cu
   all.start_job({seeded::name(2)});
   CHECK_FALSE(all.catches_up(seeded::job, 5min));
   CHECK_FALSE(all[2].caught_up());
-  CHECK(all[seeded::job].has_joined());  // a worker of Python starts nevertheless
+  CHECK(all[seeded::job].cannot_catch_up());
   CHECK(all[seeded::job].status(all.now()).ready);
   all.heal();
   REQUIRE(all.catches_up(seeded::job, 1min));
   CHECK(all.read(seeded::job, set) == token_set{0});
+}
+
+TEST_CASE("nobody in a chain of up to seven seeds catches up with an empty one that is cut off") {
+  seeded all;
+  all.start_all();
+  const std::size_t length = GENERATE(2U, 7U, 8U), last = seeded::job + length - 1;
+  while (all.size() <= last) all.add(gossip::options());
+  all.cut({0, 1});
+  all.restart(2, all.options);
+  const bool has_disks = GENERATE(false, true);
+  for (std::size_t i = seeded::job; i <= last; ++i) {
+    gossip::options own = all.options;
+    own.seeds = {seeded::name(i - 1)};
+    has_disks ? all.restart(i, own) : all.restart_without_disk(i, own);
+  }
+  CHECK(all.catches_up(last, 2min) == (length == 8));
+  if (length == 8) return;
+  CHECK_FALSE(all[2].caught_up());
+  all.heal();
+  REQUIRE(all.catches_up(last, 1min));
+  CHECK(all.read(last, set) == token_set{0});
+}
+
+TEST_CASE("a new ring of seeds catches up when its last node starts") {
+  seeded all;
+  const auto start = [&](std::size_t i) {
+    all.options.seeds = {seeded::name((i + 1) % 3)};
+    all.restart(i, all.options);
+  };
+  start(0), start(1);
+  CHECK_FALSE(all.catches_up(0, 10s));
+  start(2);
+  for (std::size_t i = 0; i < 3; ++i) CHECK(all.catches_up(i, 15s));
 }
 
 TEST_CASE("a restarted cluster catches up with what only one disk has") {

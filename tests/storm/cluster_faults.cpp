@@ -227,21 +227,26 @@ void cluster::interrupt_first_copy() {
   settle();
 }
 
-// A machine is replaced, and cannot reach the others yet. A job on it has only that machine as its seed.
+// A machine is replaced, and cannot reach the others yet. It is the only seed of a job, which has a worker.
 void cluster::ask_replaced_seed() {
-  process &seed = processes.at(2), &asking = job(0);
+  process &seed = processes.at(2), &parent = job(0), &worker = job(1);
   settle();
   note(seed.name, "is replaced behind a firewall");
-  replace(seed), replace(asking, false);
-  network.cut({seed.number, asking.number});
+  replace(seed), replace(parent, false), replace(worker, false);
+  network.set_behind_nat(parent.number, false);
+  network.cut({seed.number, parent.number, worker.number});
   start(seed);
   std::vector<std::string> seeds = std::exchange(options_.seeds, {seed.name});
-  start(asking);
+  start(parent);
+  options_.seeds = {parent.name};
+  start(worker);
   options_.seeds = std::move(seeds);
-  require(!run(2min, [&] { return asking.node->caught_up(); }), "a job catches up with an empty seed");
+  require(!run(2min, [&] { return parent.node->caught_up() || worker.node->caught_up(); }),
+          "a job catches up with an empty seed");
   heal();
-  require(run(15min, [&] { return asking.node->caught_up(); }), "a job does not catch up with its only seed");
-  kill(asking);
+  require(run(15min, [&] { return parent.node->caught_up() && worker.node->caught_up(); }),
+          "a job does not catch up with its only seed");
+  kill(parent), kill(worker);
   settle();
 }
 

@@ -573,6 +573,8 @@ void engine::open_known_types(instant now) { parts_->ledger.opener.open_known_ty
 
 bool engine::caught_up() const { return parts_->catching_up.done() && has_joined(); }
 
+bool engine::cannot_catch_up() const { return parts_->catching_up.is_blocked() && has_joined(); }
+
 bool engine::has_joined() const {
   return parts_->joining.done() && parts_->rejoining.done() && parts_->succession.has_chosen();
 }

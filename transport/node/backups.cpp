@@ -137,9 +137,12 @@ class folder_copy {
     node_.catch_up(transport::shared_folder::patience, std::chrono::hours(24),
                    [result](bool done) { result->set_value(done); });
     std::future<bool> has_all = result->get_future();
-    while (has_all.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready)
+    bool is_in_vain = false;
+    while (!is_in_vain && has_all.wait_for(std::chrono::milliseconds(100)) != std::future_status::ready) {
       role_.shared()->connect_copy(core, dialled);  // another process may have become the keeper
-    if (has_all.get()) return flaws;
+      core.run([&](const gossip::engine& engine) { is_in_vain = engine.cannot_catch_up(); });
+    }
+    if (!is_in_vain && has_all.get()) return flaws;
     // A keeper whose first copy is unfinished lets nobody catch up, but it may have the only copy of some
     // writes.
     bool joined = false;

@@ -57,7 +57,10 @@ condition::progress enough_copies::look(gossip::engine& engine, instant now, boo
 
 condition::progress caught_up::look(gossip::engine& engine, instant now, bool) {
   if (engine.ban() == gossip::write_ban::deleted) return {.gives_up = true};
-  if (const std::uint64_t bytes = received_by(engine); std::exchange(received_, bytes) != bytes)
+  // Otherwise the writes of a busy peer would keep a wait going that cannot succeed.
+  const bool counts_bytes = !received_ || !engine.cannot_catch_up();
+  if (const std::uint64_t bytes = received_by(engine);
+      std::exchange(received_, bytes) != bytes && counts_bytes)
     quiet_until_ = now + quiet_;
   return {.found = {.enough = engine.caught_up()}, .next = quiet_until_, .gives_up = now >= quiet_until_};
 }

@@ -27,7 +27,7 @@ from ._streams import log
 from ._waiting import Turns, interruptibly, start_thread, wait_until_readable
 
 SEED_ANSWERS_MS = 2_000
-PARENT_ANSWERS_MS = 10_000
+PARENT_ANSWERS_MS = (100, 400, 1_500, 8_000)  # one wait after the other
 ADDED_PEERS = "added peers"  # travels with the options of a worker
 MOST_ADDED_PEERS = 256  # as many as a folder keeps
 
@@ -139,7 +139,7 @@ class Link:
             seeds = self.options.get("server") or made.info("self")["seeds"]  # also those that the library has added
             quiet_ms = self._quiet_ms if self._quiet_ms is not None else SEED_ANSWERS_MS if seeds and not made.role["resumes"] else 0
             if quiet_ms and not interruptibly(lambda: _native.node_catch_up(made.handle, quiet_ms, -1)):
-                log.warning("no %s has answered within %g s, so this node begins without their data: %s",
+                log.warning("no %s has answered with the shared data within %g s, so this node begins without it: %s",
                             made.role["source"], quiet_ms / 1000, seeds)
         except BaseException:
             start_thread(lambda: made.close(leaving=False))
@@ -165,9 +165,11 @@ class Link:
             for seeds in ([], others):
                 for seed in seeds:
                     _native.node_add_peer(made.handle, seed)
-                for quiet_ms in (SEED_ANSWERS_MS, PARENT_ANSWERS_MS - SEED_ANSWERS_MS):
-                    # Nobody catches up with a parent that has not found its cluster. Like that parent, the child begins nevertheless.
-                    if interruptibly(lambda: _native.node_catch_up(made.handle, quiet_ms, -1)) or made.info("_role")["has_joined"]:
+                for quiet_ms in PARENT_ANSWERS_MS:
+                    if interruptibly(lambda: _native.node_catch_up(made.handle, quiet_ms, -1)):
+                        return made
+                    # The parent has not found its cluster. Like that parent, the child begins nevertheless.
+                    if not seeds and made.info("_role")["cannot_catch_up"]:
                         return made
                 if not others:
                     break

@@ -418,6 +418,9 @@ class engine {
   bool caught_up() const;
   /// The same for the data of its first peer, which may be a new node, too.
   bool has_joined() const;
+  /// True if this node has all that its sources offer, but cannot catch up before missing seeds answer, or
+  /// before its slow clock is corrected.
+  bool cannot_catch_up() const;
 
  private:
   // Runs an update, and again under a new id if the numbers of this one are used up.

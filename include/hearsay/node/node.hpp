@@ -262,9 +262,10 @@ class node {
   /// relies on its objects, and a short-lived one before its first update, so that it can continue the writer
   /// id of an earlier process.
   /// Returns false if nothing has arrived for the time `quiet`, for example because no peer answers, or after
-  /// the time `most`. A node without peers gets false. After one success, it returns true at once, unless
-  /// the space of a client was deleted. It can also wait again after `add_peer`: in a shared folder, and in a
-  /// node whose source was its own worker, or a node without seeds that had such a source.
+  /// the time `most`. Further updates of peers that cannot be its source do not count. A node without peers
+  /// gets false. After one success, it returns true at once, unless the space of a client was deleted. It can
+  /// also wait again after `add_peer`: in a shared folder, and in a node whose source was its own worker, or
+  /// a node without seeds that had such a source.
   bool catch_up(time_limit quiet, time_limit most = std::chrono::minutes(1)) const;
 
   /// @name Waiting without a thread; see docs/guide/event-loops.md

@@ -125,12 +125,14 @@ def test_a_child_says_so_if_its_parent_has_closed_the_node(tmp_path):
     """))
 
 
-def test_a_child_starts_but_has_not_caught_up_while_its_parent_lacks_its_cluster(tmp_path):
-    assert output_of(*script(tmp_path, """
+@pytest.mark.parametrize("parent", ["first", "hearsay.Node(seeds=[first.endpoint], catch_up=0)"])
+def test_a_child_starts_but_has_not_caught_up_while_its_parent_lacks_its_cluster(tmp_path, parent):
+    assert output_of(*script(tmp_path, f"""
     import os
     import hearsay
 
-    node = hearsay.Node(seeds=["tcp://127.0.0.1:1", "tcp://127.0.0.2:1"], catch_up=0)
+    first = hearsay.Node(seeds=["tcp://127.0.0.1:1", "tcp://127.0.0.2:1"], catch_up=0)
+    node = {parent}
     node.counter("visits").add(5)
     if os.fork() == 0:
         print(node.counter("visits").value, node.catch_up(0.2), flush=True)

@@ -176,6 +176,25 @@ TEST_CASE("a new node catches up with a cluster that is written without a pause"
   for (auto& each : writers) each.join();
 }
 
+TEST_CASE("catch_up gives up beside a busy seed that lacks its cluster", "[cluster]") {
+  const std::vector<std::string> down{"tcp://127.0.0.1:1", "tcp://127.0.0.2:1", "tcp://127.0.0.3:1"};
+  member seed(quick_options(down));
+  const bool knows_all_seeds = GENERATE(false, true);
+  std::vector<std::string> seeds = knows_all_seeds ? down : std::vector<std::string>();
+  seeds.push_back(seed.node.endpoint());
+  std::atomic<int> result = -1;
+  const member job(quick_options(seeds));
+  job.node.catch_up(500ms, 1h, [&](bool done) { result = done ? 1 : 0; });
+  CHECK(eventually([&] { return seed.total.update(plus(1)), result != -1; }));
+  CHECK(result == 0);
+  const std::string cause =
+      knows_all_seeds ? "this seed does not answer" : "this seed has not found its cluster";
+  CHECK(eventually([&] {
+    return std::ranges::any_of(job.node.health(),
+                               [&](const auto& each) { return each.text.starts_with(cause); });
+  }));
+}
+
 TEST_CASE("nodes in one process can connect over inproc and ipc", "[cluster]") {
   const std::string path = socket_path();
   const std::string place = GENERATE_COPY("ipc://" + path, std::string("inproc://meeting"));

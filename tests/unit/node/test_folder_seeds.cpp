@@ -138,6 +138,21 @@ TEST_CASE_METHOD(shared_folder_test, "a process reports a lone keeper that lacks
   CHECK(eventually([&] { return !is_reported(); }));
 }
 
+TEST_CASE_METHOD(shared_folder_test, "the export of a folder fails while its only seed lacks its cluster") {
+  auto here = options();
+  here.secret = hearsay::key_pair().secret();
+  const node other({.name = "other",
+                    .data_dir = path + "-2",
+                    .seeds = {"tcp://127.0.0.1:1", "tcp://127.0.0.2:1"},
+                    .log = log.sink(),
+                    .secret = here.secret});
+  here.seeds = {other.endpoint()};
+  const node process(here);
+  CHECK_THROWS_WITH(process.export_to(path + "-2/backup"), Catch::Contains("has not got all data"));
+  CHECK_FALSE(process.catch_up(200ms));
+  CHECK_FALSE(other.catch_up(200ms));
+}
+
 TEST_CASE_METHOD(shared_folder_test, "processes read a long list of seeds, up to 1 MiB") {
   fs::create_directories(path);
   const std::string seeds(GENERATE(20'000U, 2'000'000U), 's');

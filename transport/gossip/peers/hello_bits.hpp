@@ -18,5 +18,7 @@ inline constexpr std::uint64_t expects_data = awaits_judge << 1;
 inline constexpr std::uint64_t has_latest_stamp = expects_data << 1;
 /// A further bit of the standing; see `standing::alone`.
 inline constexpr std::uint64_t is_alone = has_latest_stamp << 1;
+/// The lowest of the three bits of `standing::doubt`.
+inline constexpr std::uint64_t doubt_unit = is_alone << 1;
 
 }  // namespace hearsay::gossip::hello_bits

@@ -25,6 +25,9 @@ struct standing {
   bool is_member = false;
   bool awaits_copy = false;  ///< it is new, is not settled, and has seen a seed with the data
   bool alone = false;        ///< it has no seed but itself, and has caught up with a process of its own
+  std::uint8_t doubt = 0;    ///< see `source_verdict`
+
+  static constexpr std::uint8_t most_doubt = 7;
 
   /// True if the node has had the data of its cluster at some time.
   bool has_data() const { return caught_up || once_caught_up; }
@@ -33,7 +36,8 @@ struct standing {
 
   /// As the bits of `hello::abilities`.
   std::uint64_t bits() const {
-    std::uint64_t all = (awaits_copy ? hello::awaits_copy : 0) | (alone ? hello_bits::is_alone : 0);
+    std::uint64_t all = (awaits_copy ? hello::awaits_copy : 0) | (alone ? hello_bits::is_alone : 0) |
+                        doubt * hello_bits::doubt_unit;
     for (unsigned place = hello::standing_shift; const auto each : fields())
       all |= std::uint64_t{this->*each} << place++;
     return all;
@@ -45,7 +49,8 @@ struct standing {
   /// Reads the result of `bits`. An older node counts as caught up, as it always has.
   static standing in(std::uint64_t bits) {
     standing found{.awaits_copy = (bits & hello::awaits_copy) != 0,
-                   .alone = (bits & hello_bits::is_alone) != 0};
+                   .alone = (bits & hello_bits::is_alone) != 0,
+                   .doubt = static_cast<std::uint8_t>(bits / hello_bits::doubt_unit & most_doubt)};
     for (unsigned place = hello::standing_shift; const auto each : fields())
       found.*each = (bits >> place++ & 1) != 0;
     return found.told ? found : standing{.caught_up = true};

@@ -195,25 +195,39 @@ void catching_up::tick(instant now) {
   const bool has_disk = with_.options.storage != nullptr;
   // Until a seed answers, a job learns from the jobs that have started earlier whether disks vote.
   const bool disks_vote = with_.seeds.leads_to_disk() || (met_abstainer_ && with_.seeds.unanswered());
-  with_.standings.announce({.told = true,
-                            .caught_up = done_,
-                            .once_caught_up = with_.durability.had_caught_up(),
-                            .settled = !done_ && verdict_.settled,
-                            .may_found = !done_ && verdict_.may_found,
-                            .has_disk = has_disk,
-                            .abstains = !has_disk && disks_vote,
-                            .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
-                            .seed_has_disk = !has_disk && with_.seeds.has_disk(),
-                            .holds_back = holds_back(),
-                            .is_member = static_cast<bool>(with_.options.members),
-                            .awaits_copy = !verdict_.settled && knows_source(),
-                            .alone = provisional_ && !with_.seeds.has_others()});
+  with_.standings.announce(
+      {.told = true,
+       .caught_up = done_,
+       .once_caught_up = with_.durability.had_caught_up(),
+       .settled = !done_ && verdict_.settled,
+       .may_found = !done_ && verdict_.may_found,
+       .has_disk = has_disk,
+       .abstains = !has_disk && disks_vote,
+       .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
+       .seed_has_disk = !has_disk && with_.seeds.has_disk(),
+       .holds_back = holds_back(),
+       .is_member = static_cast<bool>(with_.options.members),
+       .awaits_copy = !verdict_.settled && knows_source(),
+       .alone = provisional_ && !with_.seeds.has_others(),
+       .doubt = done_ || with_.durability.had_caught_up() ? std::uint8_t{0} : verdict_.doubt});
 }
 
 // True if the node has all that it can get for now.
 bool catching_up::is_stuck() const {
   return with_.joining.done() &&
          (waits_for_time_ || verdict_.stranded || (verdict_.founds && verdict_.settled));
+}
+
+bool catching_up::is_blocked() const {
+  return !done_ && with_.joining.done() && (waits_for_time_ || (verdict_.lacks_seeds && verdict_.settled));
+}
+
+const peer* catching_up::doubting_seed() const {
+  if (!is_blocked() || verdict_.doubt == 0) return nullptr;
+  return with_.peers.latest([this](const peer& each) {
+    const std::optional<standing> said = with_.standings.of(each);
+    return sources_.contains(each.id) && said && (!said->may_found || said->doubt != 0);
+  });
 }
 
 bool catching_up::expects_data(const object_table& objects) const {
@@ -223,7 +237,7 @@ bool catching_up::expects_data(const object_table& objects) const {
   if (with_.durability.had_caught_up() || with_.seeds.empty()) return false;
   // A node whose only other seed never starts has nobody to catch up with.
   const auto of_program = [](const auto& each) { return !each.first.name.starts_with(reserved_names); };
-  return !verdict_.may_found || verdict_.doubted || std::ranges::none_of(objects.all(), of_program);
+  return !verdict_.may_found || verdict_.doubt != 0 || std::ranges::none_of(objects.all(), of_program);
 }
 
 bool catching_up::is_ready(instant now) {

@@ -62,6 +62,10 @@ class catching_up {
 
   /// True if the node has caught up. Except for a server, that stays true until `on_new_seed`.
   bool done() const { return done_; }
+  /// See `engine::cannot_catch_up`.
+  bool is_blocked() const;
+  /// A seed that answers, and blocks this node because it has not found its cluster. Otherwise null.
+  const peer* doubting_seed() const;
   /// When the node had loaded its storage and joined, or `instant::max()` until then.
   instant joined_at() const { return joined_at_; }
   /// For the probe of a load balancer. Also true for a node without seeds, and for one that has found nobody

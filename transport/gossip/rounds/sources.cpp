@@ -61,11 +61,19 @@ source_verdict judge_sources(const source_facts& is) {
 
   verdict.founds = true;
   verdict.peers = those([](const other& each) { return each.seed; });
-  // A seed that misses most of its own seeds has more likely lost its disk, and has not caught up itself.
-  verdict.doubted = !those([](const other& each) { return each.seed && !each.said.may_found; }).empty();
+  // A seed that misses most of its own seeds has more likely lost its disk. If any node caught up with it,
+  // also through other seeds, that seed would then catch up with this node. The distance is limited, or a
+  // ring of seeds would keep a doubt whose cause has gone.
+  for (const other& each : is.others) {
+    const int distance = !each.said.may_found ? 1 : each.said.doubt != 0 ? each.said.doubt + 1 : 0;
+    if (each.seed && distance != 0 && distance <= standing::most_doubt &&
+        (verdict.doubt == 0 || distance < verdict.doubt))
+      verdict.doubt = static_cast<std::uint8_t>(distance);
+  }
   // A seed that is not settled is about to have more.
-  verdict.suffices = those([](const other& each) { return each.seed && !each.said.settled; }).empty() &&
-                     has_half && !verdict.doubted;
+  const bool is_final = those([](const other& each) { return each.seed && !each.said.settled; }).empty();
+  verdict.suffices = is_final && has_half && verdict.doubt == 0;
+  verdict.lacks_seeds = is_final && !verdict.suffices;
   return verdict;
 }
 

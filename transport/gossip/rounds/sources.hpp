@@ -4,6 +4,7 @@
 // and waits for the data. docs/internals/confirmations.md gives an overview.
 #pragma once
 
+#include <cstdint>
 #include <vector>
 
 #include "transport/gossip/peers/seed_list.hpp"
@@ -31,11 +32,13 @@ struct source_verdict {
   std::vector<replica_id> peers{};  ///< whose data this node needs
   bool founds = false;              ///< it needs the data of all of them, and not just of one
   bool suffices = true;             ///< it has then caught up
-  bool doubted = false;             ///< one of them has reason to believe that a cluster runs without it
   bool settled = false;             ///< see `standing`; if it `founds`, only once it has the data
   /// It has no reason to believe that a cluster runs without it, so its data may be the start of one.
   bool may_found = false;
   bool stranded = false;  ///< it waits for a seed that has the data, and does not answer
+  /// If a seed may not found a cluster, this is 1. If only a seed of that seed may not, it is 2, and so on.
+  std::uint8_t doubt = 0;
+  bool lacks_seeds = false;  ///< the data of the `peers` is all that it can get, and does not suffice
 };
 
 source_verdict judge_sources(const source_facts& is);

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "transport/gossip/peers/own_keeper.hpp"
 #include "transport/gossip/status/report.hpp"
 
 namespace hearsay::gossip {
@@ -46,8 +47,14 @@ std::vector<diagnosis> health_of(const reported_parts& node, const membership::m
     if (remote.demoted_until > now)
       tell(problem_kind::unreadable_peer, subject::peer, endpoint, "it has sent a frame that cannot be read");
   }
-  for (const auto& [seed, why] : node.seeds.silent())
+  const auto silent = node.seeds.silent();
+  for (const auto& [seed, why] : silent)
     tell(problem_kind::seed_silent, subject::peer, seed, "this seed does not answer: " + why);
+  // The process of a shared folder has the report of its keeper.
+  if (const peer* const seed = node.catching_up.doubting_seed();
+      seed != nullptr && silent.empty() && !is_own_keeper(node.options, seed))
+    tell(problem_kind::seed_silent, subject::peer, seed->endpoint,
+         "this seed has not found its cluster, because seeds of its own do not answer. Look at its status");
   for (const auto& [who, member] : members.all()) {
     if (!member.here()) continue;
     if (member.status == membership::status::suspect)

@@ -21,13 +21,13 @@ class cluster_member final : public node_role {
   using node_role::node_role;
 
   detail::role_traits traits() const override {
-    bool has_joined = false;
-    if (!stores()) core->run([&](const gossip::engine& engine) { has_joined = engine.has_joined(); });
+    bool is_blocked = false;
+    if (!stores()) core->run([&](const gossip::engine& engine) { is_blocked = engine.cannot_catch_up(); });
     return {.copies_to_survive = stores() ? 1U : 2U,
             .standalone = !stores() && core->stats().peers == 0,
             .resumes = stores(),
             .majority_is_stored = stores(),
-            .has_joined = has_joined};
+            .cannot_catch_up = is_blocked};
   }
 
   std::unique_ptr<condition> copied(std::size_t copies, sync_scope scope) override {

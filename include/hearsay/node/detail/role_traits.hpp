@@ -20,7 +20,7 @@ struct role_traits {
   bool majority_is_stored = true;     ///< false if all copies of a majority may be in memory
   bool needs_leave = true;            ///< false if `stop` loses nothing, and leaves no dead member behind
   bool interchangeable = false;       ///< true if any process with the same options starts with all its data
-  bool has_joined = false;            ///< true once a job has the data of a peer, which may lack its cluster
+  bool cannot_catch_up = false;       ///< see `gossip::engine`; only for a member without a disk
 };
 
 /// Waits for the node's thread.
