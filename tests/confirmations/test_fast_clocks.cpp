@@ -156,6 +156,44 @@ TEST_CASE("the processes of a shared folder do not confirm the time of their mac
   CHECK(all.count_at(0) == 1);
 }
 
+TEST_CASE("the jobs of a machine that is cut off do not confirm its time") {
+  site all(3);
+  const bool is_folder = GENERATE(false, true), have_left = GENERATE(false, true);
+  if (GENERATE(false, true)) all.options.log_bytes = 0;  // so that the jobs copy the object
+  CAPTURE(is_folder, have_left, all.options.log_bytes);
+  for (const std::size_t each : {0U, 1U}) {
+    if (have_left) all.terminate(each);
+  }
+  all.cut({0, 1});
+  all.clock_of(2).offset = two_hours;
+  all.restart_with_data(2, all.options);
+  all.count_at(2);
+  gossip::options of_job = all.options;
+  of_job.seeds = {site::name(2)};
+  for (const std::size_t each : {3U, 4U}) {
+    if (is_folder) {
+      all.add_process(2);
+    } else {
+      all.add(of_job);
+      all.clock_of(each).offset = two_hours;
+      all.restart_without_disk(each, of_job);
+    }
+  }
+  all.cut({0, 1});
+  for (const std::size_t each : {2U, 3U, 4U}) all.count_at(each);
+  all.run_for(5min);
+  REQUIRE(all.count_at(2) == 0);
+  all.heal();
+  for (const std::size_t each : {0U, 1U}) {
+    if (have_left) all.restart_with_data(each, all.options), all.count_at(each);
+  }
+  all.run_for(15min);
+  CHECK(all.count_at(0) == 1);
+  all.crash(3), all.crash(4);
+  all.set_clock(2, 0);
+  CHECK(all.count_at(2) == 1);
+}
+
 TEST_CASE("the status of a new process does not take old updates for ones that are on their way") {
   site all(2);
   all.crash(1);
@@ -417,12 +455,18 @@ TEST_CASE("a job with a fast clock that has only read leaves later nodes without
   }
 }
 
-TEST_CASE("the keeper of a folder without other machines drops its notes about ended entries") {
+TEST_CASE("the only disk among processes and jobs drops its notes about ended entries") {
   site all(1);
   all.options.seeds.clear();
   all.restart_with_data(0, all.options);
   all.count_at(0);
-  all.add_process(0);
+  if (GENERATE(false, true)) {
+    all.add_process(0);
+  } else {
+    all.options.seeds = {site::name(0)};
+    all.add(all.options);
+    all.restart_without_disk(1, all.options);
+  }
   all.run_for(65min);
   CHECK(all[0].open<sessions>("sessions", all.now())->try_turn()->expired_until() == 0);
 }

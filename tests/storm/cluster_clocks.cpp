@@ -9,7 +9,7 @@ namespace storm {
 
 // The entry is in no subject, since the judge knows no time at which a write may go.
 void cluster::run_with_fast_clock() {
-  constexpr duration ttl = 7min, error = 8min;
+  constexpr duration ttl = 15min, error = 16min;
   if (lasting_ == 1 || !named_ || store_objects_ < options_.max_objects) return;
   const subject sessions{"", "sessions", make_workload("expiring_map")};
   process& fast = processes.front();
@@ -28,7 +28,18 @@ void cluster::run_with_fast_clock() {
   open(fast, sessions);
   log_in("ann");
   note(fast.name, "has a fast clock");
+  process& beside = job(0);
+  const bool has_job = has_three_disks() && draw.one_in(2);
+  if (has_job) {  // at first, the two reach nobody else
+    note(fast.name, "has a job with its fast clock");
+    run(5s);
+    replace(beside, false);
+    network.cut({fast.number, beside.number});
+    start(beside);
+    network.clock_of(beside.number).offset = network.clock_of(fast.number).offset + error / 1ms;
+  }
   set_clock(error);
+  if (has_job) run(3min), heal();
   run(2min);
   const std::string key = fmt::format("early {}", now() / 1ms);
   open(fast, ballast_).apply({{"do", "set"}, {"key", key}, {"value", ""}}, now());
@@ -40,6 +51,7 @@ void cluster::run_with_fast_clock() {
   const std::optional<promise> said = sync(writer, lasting_, 5s);
   require(!said || !said->of.contains(fast.keeper()), "sync counts a node that has dropped the entry");
   if (fast.disk != 0) require(!export_from(fast), "an export passes for whole without the entries");
+  if (has_job) kill(beside), network.clock_of(beside.number).offset = 0;
   set_clock(-error);
   run(error + 2min);  // until its stamps are in the past
   settle();

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "transport/gossip/peers/own_keeper.hpp"
+#include "transport/gossip/roles/rules.hpp"
+#include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -61,15 +63,39 @@ void housekeeping::sweep(instant now) {
     };
     with_.retention.end_gaps(is_gone, with_.options.members->forget_after / 4 * 3, now);
   }
-  const std::uint64_t wall = with_.identity.wall();
-  with_.retention.sweep_all(keeps_lone_folder() ? wall : with_.peers.agreed_time(wall, now), now);
+  with_.retention.sweep_all(confirmed_time(now), now);
 }
 
-// Nobody else can ever confirm the time of such a keeper, or get the entries that it has ended.
-bool housekeeping::keeps_lone_folder() const {
-  const auto is_process = [](const auto& each) { return is_own_process(each.second); };
-  return with_.peers.known() != 0 && std::ranges::all_of(with_.peers.all(), is_process) &&
-         with_.contacts.all_lost().empty();
+// The jobs and workers of a machine share its clock, and may be all that it reaches. If they counted, one
+// machine with a fast clock would end the entries of the whole cluster.
+std::uint64_t housekeeping::confirmed_time(instant now) const {
+  const auto is_machine = [](const standing& said, const std::string& endpoint) {
+    return !said.told || said.has_disk || !(said.abstains || endpoint.starts_with("out:"));
+  };
+  const auto counts = [&](const peer& each) {
+    // A member need not have said hello.
+    const membership::member* const listed = with_.group ? with_.group->known().find(each.id) : nullptr;
+    if (listed != nullptr && membership::abstains(*listed)) return false;
+    return !is_own_process(each) && !is_own_keeper(with_.options, &each) &&
+           is_machine(with_.standings.of(each).value_or(standing()), each.endpoint);
+  };
+  // The process of a folder stands for its keeper.
+  const bool counts_own =
+      role_rules(with_.options).has_keeper || is_machine(with_.standings.own(), with_.options.endpoint);
+  const auto others =
+      std::ranges::count_if(with_.peers.all(), [&](const auto& each) { return counts(each.second); });
+  const std::uint64_t wall = with_.identity.wall();
+  // No other machine can ever confirm the time of the only one, or get the entries that it has ended.
+  if (others + (counts_own ? 1 : 0) <= 1 && with_.peers.known() != 0 && !expects_machines())
+    return with_.peers.trusted_time(wall, now);
+  return std::min(with_.peers.agreed_time(wall, now), with_.peers.agreed_time(wall, now, counts, counts_own));
+}
+
+bool housekeeping::expects_machines() const {
+  if (role_rules(with_.options).has_only_attached_peers) return true;  // a server can get a partner
+  const voter_count listed = with_.group ? with_.group->voters() : voter_count();
+  return !with_.seeds.silent().empty() || !with_.contacts.all_lost().empty() ||
+         listed.voters + listed.paused.size() > 1;
 }
 
 void housekeeping::stored(instant now) {

@@ -40,6 +40,7 @@ class housekeeping {
     gossip::retention& retention;
     gossip::durability& durability;
     peer_table& peers;
+    const gossip::standings& standings;
     const seed_list& seeds;
     const gossip::contacts& contacts;
     const gossip::comparison& comparison;
@@ -63,7 +64,8 @@ class housekeeping {
 
  private:
   bool expects_peers() const;
-  bool keeps_lone_folder() const;
+  bool expects_machines() const;
+  std::uint64_t confirmed_time(instant now) const;
   duration look_pause() const;
   void sweep(instant now);
 

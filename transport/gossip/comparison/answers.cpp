@@ -15,6 +15,8 @@
 #include <utility>
 #include <vector>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -89,13 +91,15 @@ class answers::finding {
  public:
   /// The parts get `room` bytes, or `most` if they cannot be divided among several answers.
   /// `wall` is the asker's clock. It can receive no part that is larger than `largest`. Entries that have
-  /// ended after the time `trusted` stay hidden even from an asker with the same wrong clock.
-  finding(question asked, std::uint64_t wall, std::uint64_t trusted, std::size_t room, std::size_t most,
-          std::size_t largest)
+  /// ended after the time `trusted` stay hidden even from an asker with the same wrong clock. So do all that
+  /// are unconfirmed, if the node `is_unsure` of the time.
+  finding(question asked, std::uint64_t wall, std::uint64_t trusted, bool is_unsure, std::size_t room,
+          std::size_t most, std::size_t largest)
       : asked_(std::move(asked)),
         made_{.object = asked_.object},
         wall_(wall),
         ended_(std::min(wall, trusted)),
+        shown_(is_unsure ? 0 : ended_),
         room_(room),
         most_(most),
         largest_(largest),
@@ -205,7 +209,7 @@ class answers::finding {
       if (!hash_.value()) return false;
       if (hash_.value() == asked_.sum) return true;
     }
-    const auto all = state.part(at_, small_object, {}, ended_);
+    const auto all = state.part(at_, small_object, {}, shown_);
     if (!at_.end) return without_parts(piece::extent::more);
     made_.has = piece::extent::whole;
     add(std::move(type.encode(*all).front()));
@@ -217,7 +221,7 @@ class answers::finding {
     if (first && state.empty()) return true;
     if (first) made_.next = asked_.open ? asked_.at : cursor();
     const bool from_start = made_.next == cursor();
-    if (const auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen, ended_)) {
+    if (const auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen, shown_)) {
       if (from_start && made_.next.end) made_.has = piece::extent::whole;
       add(std::move(type.encode(*part).front()));
     }
@@ -232,7 +236,7 @@ class answers::finding {
   }
 
   bool add_difference(const object& type, const object_state& state, const cutoffs& expired) {
-    if (const auto found = state.difference(at_, asked_.pieces, tallies_, expired, ended_))
+    if (const auto found = state.difference(at_, asked_.pieces, tallies_, expired, shown_))
       std::ranges::move(type.encode(*found, difference_bytes), std::back_inserter(made_.parts));
     if (payload(made_) > most_) return without_parts(piece::extent::more);  // the asker then asks for less
     for (std::size_t i = 0; at_.end && i < tallies_.size(); ++i) {
@@ -245,7 +249,8 @@ class answers::finding {
   question asked_;
   piece made_;
   std::uint64_t wall_;
-  std::uint64_t ended_;  // the asker may learn of the entries that have ended until this time
+  std::uint64_t ended_;  // the asker does not miss the entries that have ended until this time
+  std::uint64_t shown_;  // and may learn of those until this one
   bool ended_early_ = false;
   std::size_t room_, most_, largest_;
   std::vector<strips::tally> tallies_;
@@ -280,8 +285,12 @@ class answers::draft {
         done_ = next->object;
         return false;
       }
-      current_.emplace(std::move(*next), asked_.time, trusted_, room_, with_.options.wire.frame_bytes / 4,
-                       largest_part());
+      // The asker may share a fast clock with this node, and would take ended entries for erased ones.
+      // A client takes the time of its server in any case.
+      const bool is_unsure =
+          !with_.retention.is_clock_confirmed() && !role_rules(with_.options).has_only_attached_peers;
+      current_.emplace(std::move(*next), asked_.time, trusted_, is_unsure, room_,
+                       with_.options.wire.frame_bytes / 4, largest_part());
     }
     try {
       if (!current_->step(with_, now)) {

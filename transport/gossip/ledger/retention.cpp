@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <chrono>
 #include <limits>
 #include <vector>
 
@@ -49,6 +50,8 @@ void retention::undo_expiries(const std::function<void()>& new_id, instant now) 
 }
 
 void retention::sweep_all(std::uint64_t agreed, instant now) {
+  const auto lead = static_cast<std::uint64_t>(with_.options.max_clock_lead / std::chrono::milliseconds(1));
+  is_clock_confirmed_ = agreed != 0 && agreed + lead >= with_.identity.wall();
   // The parts of a checkpoint lack the entries in the notes, so it has to save these notes, too.
   const bool saving = with_.recorder && with_.recorder->running();
   for (const std::shared_ptr<object>& each : with_.objects.opened()) {

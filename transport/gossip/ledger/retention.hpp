@@ -59,6 +59,8 @@ class retention {
   void undo_expiries(const std::function<void()>& new_id, instant now);
   /// Sweeps all open objects, and confirms their expiries. `agreed` is a time that most clocks have passed.
   void sweep_all(std::uint64_t agreed, instant now);
+  /// True if the last of these calls had such a time, and the clock of this node was not ahead of it.
+  bool is_clock_confirmed() const { return is_clock_confirmed_; }
   /// Removes the tombstones of an open object that are due.
   void sweep(const std::shared_ptr<object>& state, object_state& locked, instant now);
   /// Ends the gaps that have lacked batches of `gone` origins for the time `age`. For an open object, the
@@ -68,6 +70,7 @@ class retention {
  private:
   const needs with_;
   summary_key key_;
+  bool is_clock_confirmed_ = false;
 };
 
 }  // namespace hearsay::gossip

@@ -272,9 +272,11 @@ const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) con
   return found;
 }
 
-std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
-  std::vector<std::uint64_t> clocks{own};
+std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now,
+                                      const std::function<bool(const peer&)>& counts, bool counts_own) const {
+  std::vector<std::uint64_t> clocks(counts_own ? 1 : 0, own);
   for (const auto& [endpoint, each] : all()) {
+    if (counts && !counts(each)) continue;
     // The processes of a folder have the clock of their keeper, and clients take the time of their server.
     if (each.takes_pushes || role_rules(options_).relies_on_server || is_own_keeper(options_, &each))
       continue;
@@ -283,7 +285,7 @@ std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
     clocks.push_back(each.clock == 0 ? 0 : std::min(each.clock + since, own));
   }
   std::ranges::sort(clocks);
-  return clocks.size() == 1 ? 0 : clocks[(clocks.size() - 1) / 2];
+  return clocks.size() < 2 ? 0 : clocks[(clocks.size() - 1) / 2];
 }
 
 bool peer_table::is_ahead(std::uint64_t time, std::uint64_t of_clock) const {

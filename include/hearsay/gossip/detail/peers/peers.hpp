@@ -139,7 +139,11 @@ class peer_table {
 
   /// The latest time that most clocks have passed: `own`, and those that peers have shown in the last ten
   /// minutes. A peer that has the same clock as this node does not count. 0 without such a time. O(n log n).
-  std::uint64_t agreed_time(std::uint64_t own, instant now) const;
+  /// It looks only at the peers that `counts` accepts, and takes `own` only as a limit unless it
+  /// `counts_own`.
+  std::uint64_t agreed_time(std::uint64_t own, instant now,
+                            const std::function<bool(const peer&)>& counts = {},
+                            bool counts_own = true) const;
   /// True if a time is further ahead of a clock than right clocks may differ.
   bool is_ahead(std::uint64_t time, std::uint64_t of_clock) const;
   /// The agreed time if `own` is ahead of it in that way, and otherwise `own`.
