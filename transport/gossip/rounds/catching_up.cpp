@@ -195,21 +195,22 @@ void catching_up::tick(instant now) {
   const bool has_disk = with_.options.storage != nullptr;
   // Until a seed answers, a job learns from the jobs that have started earlier whether disks vote.
   const bool disks_vote = with_.seeds.leads_to_disk() || (met_abstainer_ && with_.seeds.unanswered());
-  with_.standings.announce(
-      {.told = true,
-       .caught_up = done_,
-       .once_caught_up = with_.durability.had_caught_up(),
-       .settled = !done_ && verdict_.settled,
-       .may_found = !done_ && verdict_.may_found,
-       .has_disk = has_disk,
-       .abstains = !has_disk && disks_vote,
-       .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
-       .seed_has_disk = !has_disk && with_.seeds.has_disk(),
-       .holds_back = holds_back(),
-       .is_member = static_cast<bool>(with_.options.members),
-       .awaits_copy = !verdict_.settled && knows_source(),
-       .alone = provisional_ && !with_.seeds.has_others(),
-       .doubt = done_ || with_.durability.had_caught_up() ? std::uint8_t{0} : verdict_.doubt});
+  // A node without seeds has only the doubt of a peer, and would send it back to that peer.
+  const bool passes_doubt = !done_ && !with_.durability.had_caught_up() && !with_.seeds.empty();
+  with_.standings.announce({.told = true,
+                            .caught_up = done_,
+                            .once_caught_up = with_.durability.had_caught_up(),
+                            .settled = !done_ && verdict_.settled,
+                            .may_found = !done_ && verdict_.may_found,
+                            .has_disk = has_disk,
+                            .abstains = !has_disk && disks_vote,
+                            .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
+                            .seed_has_disk = !has_disk && with_.seeds.has_disk(),
+                            .holds_back = holds_back(),
+                            .is_member = static_cast<bool>(with_.options.members),
+                            .awaits_copy = !verdict_.settled && knows_source(),
+                            .alone = provisional_ && !with_.seeds.has_others(),
+                            .doubt = passes_doubt ? verdict_.doubt : std::uint8_t{0}});
 }
 
 // True if the node has all that it can get for now.
@@ -223,7 +224,8 @@ bool catching_up::is_blocked() const {
 }
 
 const peer* catching_up::doubting_seed() const {
-  if (!is_blocked() || verdict_.doubt == 0) return nullptr;
+  // If this node misses seeds itself, the doubt may be its own.
+  if (!is_blocked() || verdict_.doubt == 0 || !verdict_.may_found) return nullptr;
   return with_.peers.latest([this](const peer& each) {
     const std::optional<standing> said = with_.standings.of(each);
     return sources_.contains(each.id) && said && (!said->may_found || said->doubt != 0);
