@@ -1,59 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // A node whose clock is ahead removes entries with a TTL too early, and so is no copy of them.
-#include "tests/confirmations/members.hpp"
+#include "tests/confirmations/clock_site.hpp"
 
-namespace confirmation_scenes::fast_clocks {
-
-using sessions = hearsay::or_map<int, hearsay::lww_field<int>>;
-constexpr std::int64_t two_hours = 7'200'000;
-
-/// All have opened the sessions, and node 0 has written one that lasts for an hour.
-struct site : members {
-  explicit site(std::size_t count) : members(count) {
-    for (std::size_t i = 0; i < count; ++i) count_at(i);
-    log_in(0, 1);
-    REQUIRE(sync(0, count));
-  }
-  void log_in(std::size_t i, int user) {
-    const auto change = [user](sessions& all, hearsay::replica& me) {
-      all.update(me, user, [&](auto& one) { one.set(me, user, me.time().after(1h)); });
-    };
-    (*this)[i].update((*this)[i].open<sessions>("sessions", now()), change, now());
-  }
-  std::size_t count_at(std::size_t i) {
-    return (*this)[i].open<sessions>("sessions", now())->read([](const sessions& all) { return all.size(); });
-  }
-  void set_clock(std::size_t i, std::int64_t offset) {
-    clock_of(i).offset = offset;
-    run_for(3min);
-  }
-  /// Adds a process to the shared folder of a node.
-  std::size_t add_process(std::size_t keeper, bool with_disk = false) {
-    gossip::options its = options;
-    its.seeds = {name(keeper)};
-    its.mirror = true;
-    const std::size_t number = size();
-    add(its);
-    crash(number);
-    set_behind_nat(number, true);
-    clock_of(number) = clock_of(keeper);
-    with_disk ? restart(number, its) : restart_without_disk(number, its);
-    REQUIRE(run_until(now() + 1min, [&] { return (*this)[number].has_joined(); }));
-    count_at(number);
-    return number;
-  }
-  std::string flaw_of_export(std::size_t i) {
-    gossip::export_wait wait = (*this)[i].prepare_export(now());
-    REQUIRE(run_until(now() + 1min, [&] { return wait.ready(now()); }));
-    return wait.flaw();
-  }
-  bool is_safe_to_stop(std::size_t i) {
-    (*this)[i].begin_survey(now());
-    run_for(250ms);
-    return (*this)[i].status(now()).objects_only_here == 0;
-  }
-};
+namespace confirmation_scenes::clocks {
 
 TEST_CASE("sync does not count a node that has ended the entries, until its clock is right") {
   site all(3);
@@ -247,104 +197,6 @@ TEST_CASE("a keeper knows its process, although that dials it under another endp
   CHECK(all[0].peers().all().at(all.name(1)).takes_pushes);  // or its clock would count as that of a machine
 }
 
-TEST_CASE("all processes of a folder show its writes after their clock is set back") {
-  site all(1);
-  const std::size_t writer = all.add_process(0), idle = all.add_process(0);
-  if (GENERATE(false, true)) all.read(0, map);  // a keeper in C++ need not know the type
-  all.run_for(10min);
-  all.write(writer, map, 0);
-  REQUIRE(all.sync(writer, 1));
-  for (std::size_t i = 0; i < all.size(); ++i) all.clock_of(i).offset = -two_hours;
-  all.run_for(3min);
-  if (GENERATE(false, true)) all.restart_with_data(0, all.options), all.run_for(5s);
-  CHECK(all.read(idle, map) == token_set{0});
-  const std::size_t late = all.add_process(0);
-  CHECK(all.read(late, map) == token_set{0});
-  all.write(late, map, 1);
-  all.run_for(1s);
-  CHECK(all.read(writer, map) == token_set{0, 1});
-}
-
-TEST_CASE("a folder shows the write of a process that has not yet followed their clock back") {
-  site all(1);
-  all.read(0, map);
-  const std::size_t writer = all.add_process(0), reader = all.add_process(0);
-  all.read(reader, map);
-  all.run_for(10min);
-  for (const std::size_t each : {std::size_t{0}, reader}) all[each].self().time().correct(-two_hours);
-  all.run_for(5s);
-  all.write(writer, map, 0);
-  all.run_for(100ms);
-  CHECK(all.read(reader, map) == token_set{0});
-  all.crash(writer), all.crash(reader);
-  all.run_for(1s);
-  all.clock_of(0).offset = -two_hours;
-  all.restart_with_data(0, all.options);
-  CHECK(all.read(all.add_process(0), map) == token_set{0});
-}
-
-TEST_CASE("a folder shows the write of a process that was stopped while their clock was set back") {
-  site all(1);
-  if (GENERATE(false, true)) all.read(0, map);
-  const std::size_t writer = all.add_process(0), reader = all.add_process(0);
-  all.read(reader, map);
-  all.run_for(10min);
-  for (const std::size_t each : {std::size_t{0}, reader}) all[each].self().time().correct(-two_hours);
-  all.run_for(5min);
-  all.write(writer, map, 0);
-  all[writer].self().time().correct(-two_hours);
-  REQUIRE(all.sync(writer, 1));
-  all.crash(writer);
-  all.run_for(100ms);
-  CHECK(all.read(reader, map) == token_set{0});
-  all.clock_of(0).offset = -two_hours;
-  all.restart_with_data(0, all.options);
-  CHECK(all.read(all.add_process(0), map) == token_set{0});
-}
-
-TEST_CASE("a keeper that starts after the clock was set back shows what a process has written before") {
-  site all(1);
-  all.read(0, map);
-  const std::size_t writer = all.add_process(0);
-  all.crash(0);
-  all.run_for(10min);
-  all.write(writer, map, 0);
-  all[writer].self().time().correct(-two_hours / 100);
-  all.run_for(1s);
-  all.clock_of(0).offset = -two_hours / 100;
-  all.restart_with_data(0, all.options);
-  REQUIRE(all.sync(writer, 1));
-  CHECK(all.read(all.add_process(0), map) == token_set{0});
-}
-
-TEST_CASE("a process whose clock alone was ahead does not take its folder to the future") {
-  site all(2);
-  all.read(0, map);
-  const std::size_t job = all.add_process(0);
-  all.run_for(5s);  // a new keeper believes it
-  all[job].self().time().correct(two_hours);
-  all.write(job, map, 0);
-  all.run_for(1s);
-  all[job].self().time().correct(-two_hours);
-  all.run_for(5s);
-  CHECK(all.read(0, map).empty());
-}
-
-TEST_CASE("a new process shows what its keeper has accepted from a machine that goes on with the old time") {
-  site all(2);
-  all.read(0, map);
-  all.add_process(0);
-  all[0].self().time().correct(-two_hours), all[2].self().time().correct(-two_hours);
-  token_set written;
-  for (tokens::token each = 0; each < 300; ++each, all.run_for(500ms))
-    all.write(1, map, each % 50), written.insert(each % 50);
-  all.write(1, map, 50), written.insert(50);
-  all.run_for(1s);
-  REQUIRE(all.read(0, map) == written);
-  all.clock_of(0).offset = -two_hours;  // for the new process
-  CHECK(all.read(all.add_process(0), map) == written);
-}
-
 TEST_CASE("a process counts its keeper, although that has followed a jump of their clock first") {
   site all(1);
   const std::size_t process = all.add_process(0);
@@ -471,4 +323,4 @@ TEST_CASE("the only disk among processes and jobs drops its notes about ended en
   CHECK(all[0].open<sessions>("sessions", all.now())->try_turn()->expired_until() == 0);
 }
 
-}  // namespace confirmation_scenes::fast_clocks
+}  // namespace confirmation_scenes::clocks
