@@ -83,31 +83,104 @@ TEST_CASE_METHOD(clocks, "a client that has followed a wrong server and backend 
   CHECK(is_right());
 }
 
-TEST_CASE_METHOD(clocks,
-                 "a client that takes a later time catches up with the updates that it had set aside") {
-  const auto map_of = [&](device& at) {
-    return at.engine->open<hearsay::lww_map<std::string, std::string>>("map", all.now);
-  };
-  const auto has_key = [&](device& at) {
-    return map_of(at)->read([](const auto& map) { return map.contains("key"); });
-  };
-  ann.crash();
+/// Bob has set a price while all clocks were right.
+struct priced : clocks {
+  priced() {
+    ann.crash();
+    put(bob, "old");
+    bob.crash();
+  }
+  auto prices(device& at) { return at.engine->open<hearsay::lww_map<int, std::string>>("prices", all.now); }
+  std::string price(device& at) {
+    return prices(at)->read([](const auto& map) { return map.contains(0) ? *map.get(0) : std::string(); });
+  }
+  void put(device& at, const std::string& value) {
+    at.engine->update(
+        prices(at), [&](auto& map, auto& me) { map.put(me, 0, value); }, all.now);
+    REQUIRE(at.sync(1min));
+  }
+  /// Starts a device whose clock and token have this error. Returns its price when it has caught up.
+  std::string start(device& at, std::int64_t error) {
+    at.clock_error = error;
+    const std::uint64_t time = all.wall() + static_cast<std::uint64_t>(error);
+    at.fixed_token = fmt::format("{} list {} {} {} 0", at.token.user, static_cast<int>(right::write), time,
+                                 time + 2 * day);
+    at.crash(), at.start(), prices(at);
+    REQUIRE(all.run(1min, [&] { return at.engine->caught_up(); }));
+    return price(at);
+  }
+  void set_server(std::int64_t error, bool restarts) {
+    server.clock_error = error;
+    if (restarts) server.crash(), server.start();
+    all.run(restarts ? 1s : 70s);
+  }
+
   device& bob = joined({"bob"});
+};
+
+TEST_CASE_METHOD(priced,
+                 "a client shows the writes of a server whose clock is set back, and overwrites them") {
+  set_server(GENERATE(-day, -5 * minute), GENERATE(false, true));
+  if (GENERATE(false, true)) {  // as a server does whose connection is full
+    ann.loses = [left = 1](const spaces::message& each) mutable {
+      return std::holds_alternative<spaces::carried>(each) && left-- > 0;
+    };
+  }
+  CHECK(start(ann, server.clock_error) == "old");
+  put(ann, "new");
+  ann.crash();
+  set_server(0, true);
+  CHECK(start(bob, 0) == "new");
+}
+
+TEST_CASE_METHOD(priced, "clients and partners show the writes of a server whose clock was ahead") {
+  REQUIRE(start(ann, 0) == "old");
+  set_server(day, true);
+  start(bob, day), put(bob, "new"), bob.crash();
+  // With her right clock, Ann sets that write aside.
+  ann.fixed_token = all.token_for({.valid = 96h});
+  ann.crash(), ann.start(), prices(ann), all.run(5s);
+  REQUIRE((ann.had(event_kind::future_stamp) && price(ann) == "old"));
+  ann.crash();
+  set_server(0, GENERATE(false, true));
+  if (GENERATE(false, true)) sleep();
+  CHECK(start(ann, 0) == "new");
+
+  server_machine& second = all.add_server();
+  second.follow(server);
+  all.run(1min);
+  server.crash(), second.crash(), second.start();
+  device& carol = all.add_device({"carol"});
+  carol.servers = {second.name};
+  CHECK(start(carol, 0) == "new");
+}
+
+TEST_CASE_METHOD(priced,
+                 "one client with a fast clock takes neither its server nor other clients to the future") {
+  if (GENERATE(false, true)) set_server(-5 * minute, true);
+  bob.start();
+  bob.link->set_online(false, all.now);
+  bob.engine->self().time().correct(day);
   bob.engine->update(
-      map_of(bob), [](auto& map, auto& me) { map.put(me, "key", "value"); }, all.now);
+      prices(bob), [](auto& map, auto& me) { map.put(me, 0, "early"); }, all.now);
+  bob.serve(), all.run(1s);
+  start(bob, server.clock_error);
   REQUIRE(bob.sync());
-  bob.crash();
-  ann.clock_error = server.clock_error = -day;
-  ann.fixed_token =
-      fmt::format("ann list {} {} {} 0", static_cast<int>(right::write), all.wall() - day, all.wall() + day);
-  ann.start();
-  map_of(ann), all.run(5s);
-  REQUIRE((ann.had(event_kind::future_stamp) && !has_key(ann)));
-  server.clock_error = 0;
+  CHECK(start(ann, server.clock_error) == "old");
+}
+
+TEST_CASE_METHOD(priced,
+                 "a client that takes a later time catches up with the updates that it had set aside") {
+  ann.clock_error = -day;
+  // By her clock, this token is a minute old. So she keeps her time.
+  ann.fixed_token = fmt::format("ann list {} {} {} 0", static_cast<int>(right::write),
+                                all.wall() - day - minute, all.wall() + day);
+  ann.start(), prices(ann), all.run(5s);
+  REQUIRE((ann.had(event_kind::future_stamp) && price(ann).empty()));
   ann.fixed_token.reset();
-  ann.crash(), ann.start(), map_of(ann);
+  ann.crash(), ann.start(), prices(ann);
   REQUIRE(all.run(1min, [&] { return ann.engine->caught_up(); }));
-  CHECK(has_key(ann));
+  CHECK(price(ann) == "old");
 }
 
 TEST_CASE_METHOD(clocks, "a jump of the server's clock neither moves nor disconnects a client") {

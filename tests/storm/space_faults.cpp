@@ -222,7 +222,48 @@ void spaces::return_after_a_day(const std::function<void()>& meanwhile) {
   settle();
 }
 
+// A client shares the fast clock of its servers, and writes. After their correction, a new client has to show
+// that.
+void spaces::correct_fast_servers() {
+  constexpr duration error = 5min;
+  process &writer = processes.at(1), &newcomer = processes.front();
+  settle();
+  for (process& each : processes) kill(each);
+  const auto set_clocks = [&](duration to) {
+    for (server* each : servers_of(writer.space)) {
+      stop(*each);
+      each->machine.clock_error = to / 1ms;
+      each->machine.start();
+    }
+  };
+  const auto prices = [this](process& at) { return handle(*at.node, kind::map, "prices", now()); };
+  note("the servers", "have a fast clock");
+  set_clocks(error);
+  spaces_test::device& its = device_of(writer);
+  const std::int64_t own_error = std::exchange(its.clock_error, error / 1ms);
+  const duration valid = std::exchange(its.token.valid, 1h);
+  start(writer);
+  const std::string value = std::to_string(now() / 1ms);
+  require(run(10min, [&] { return writer.node->caught_up(); }),
+          "a client does not catch up beside fast servers");
+  prices(writer).apply({{"do", "set"}, {"key", ""}, {"value", value}}, now());
+  require(sync(writer, 2, 10min).has_value(), "a client gets no copy beside fast servers");
+  run(30s);  // for the partner
+  kill(writer);
+  its.clock_error = own_error, its.token.valid = valid;
+  set_clocks(0s);
+  if (draw.one_in(2)) wipe(newcomer);
+  start(newcomer);
+  prices(newcomer);
+  require(run(10min, [&] { return newcomer.node->caught_up(); }),
+          "a client does not catch up after a correction");
+  require(prices(newcomer).value().value("", "") == value, "a client hides a write that its server shows");
+  run(error);  // until the stamps are in the past
+  settle();
+}
+
 void spaces::operate(const std::function<void()>& meanwhile) {
+  if (draw.one_in(6)) correct_fast_servers();
   if (servers.size() > 2 && moved_.empty() && draw.one_in(4)) return_after_a_day(meanwhile);
   const std::string space = draw.any_of(names);
   const std::vector<server*> homes = servers_of(space);

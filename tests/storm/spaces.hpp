@@ -65,6 +65,7 @@ class spaces : public deployment {
   void change_right(process& at, bool may_write);
   void leave_page(process& at);
   void run_job(process& at);
+  void correct_fast_servers();
   void copy_folder(process& from, process& to);
 
   bool advance(duration most, const std::function<bool()>& done) override;

@@ -68,7 +68,7 @@ wire::fault dispatcher::receive(std::span<const std::byte> bytes, instant now,
     with_.events.add(event_kind::refused, frame.sender, {}, error.what());
   }
   with_.clocks.report_clock_leads(now);
-  with_.folder.tick(now);
+  with_.accepted.tick(now);
   with_.rounds.on_frame();
   with_.delivery.wake();
   with_.folds.tick(now);
@@ -94,13 +94,15 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
       return;
     }
     if (kind == kind::hello) {
-      // The transport has introduced the peer, so only its standing and its question count.
+      // The transport has introduced the peer, so only what it says of its data and its question count.
       const auto asked = read<hello>(frame.body, with_.options.wire);
+      with_.accepted.on_hello(*from, asked, now);
       with_.catching_up.on_hello(*from, asked, now);
       const hello answer = with_.survey.on_hello(*from, asked, now);
       if (!asked.answer) with_.out.answer(from->endpoint, answer);
       return;
     }
+    if (kind == kind::digest || kind == kind::vector) with_.accepted.on_question(*from);
     if (with_.peers.is_reader(from->id)) return serve_reader(*from, frame, now);
   }
   assert(!with_.peers.is_reader(frame.sender) && "all parts believe the sender from here on");
@@ -240,7 +242,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   remote->takes_updates = (body.abilities & hello::takes_updates) != 0;
   remote->takes_pushes = (body.abilities & hello::takes_pushes) != 0;
   if (body.time != 0) with_.clocks.on_time(*remote, body.time, now);
-  with_.folder.on_hello(*remote, body, now);
+  with_.accepted.on_hello(*remote, body, now);
   with_.catching_up.on_hello(*remote, body, now);
   with_.delivery.on_hello(sender, body);
   const hello answer = with_.survey.on_hello(*remote, body, now);

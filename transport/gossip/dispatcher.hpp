@@ -29,8 +29,8 @@
 #include "transport/gossip/peers/seed_list.hpp"
 #include "transport/gossip/rounds/catching_up.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
+#include "transport/gossip/status/accepted_stamps.hpp"
 #include "transport/gossip/status/clock_watch.hpp"
-#include "transport/gossip/status/folder_clock.hpp"
 #include "transport/gossip/status/limit_watch.hpp"
 #include "transport/gossip/status/survey.hpp"
 
@@ -68,7 +68,7 @@ class dispatcher {
     gossip::ending& ending;
     gossip::delivery& delivery;
     clock_watch& clocks;
-    folder_clock& folder;
+    accepted_stamps& accepted;
     id_changes& ids;
     fold_policy& policy;
     limit_watch& limits;

@@ -157,7 +157,7 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
 void engine::stored(instant now) { parts_->housekeeping.stored(now); }
 
 void engine::tick(instant now) {
-  parts_->folder.tick(now);
+  parts_->accepted.tick(now);
   parts_->ids.check_clock(now);
   if (parts_->group) parts_->group->tick(now);
   parts_->housekeeping.tick(now);

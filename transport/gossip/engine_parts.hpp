@@ -134,7 +134,8 @@ struct engine_parts {
                          seeds, rounds, dead, catching_up, group, survey}};
   usage_meter usage{ledger.objects};
   clock_watch clocks{{events, identity, ledger.stamps, peers, out}};
-  folder_clock folder{{options, identity, ledger.stamps, ledger.postponed, ledger.recorder, peers, out}};
+  accepted_stamps accepted{
+      {options, identity, ledger.stamps, ledger.postponed, ledger.batches, ledger.recorder, peers, out}};
   limit_watch limits{{options, events, ledger.versions, ledger.objects, ledger.postponed, peers}};
 
   id_changes ids;
@@ -148,7 +149,7 @@ struct engine_parts {
                                  out,        fragments,  seeds,       presences, contacts,       answers,
                                  comparison, joining,    catching_up, dead,      folds,          rounds,
                                  tickets,    succession, group,       inquiries, ending,         delivery,
-                                 clocks,     folder,     ids,         policy,    limits,         survey}};
+                                 clocks,     accepted,   ids,         policy,    limits,         survey}};
 
  private:
   loaded load_storage(start how, instant now);

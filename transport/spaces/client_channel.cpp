@@ -28,6 +28,7 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
   const auto opened = open_frame(frame);
   if (!opened) return;
   rests_with_.reset();
+  has_heard_engine_ = true;
   greet_at_ = instant::max();
   const auto kind = static_cast<gossip::kind>(opened->kind);
   if (opened->sender != server_id_) damaged_since_ = instant::max();
@@ -119,6 +120,11 @@ bool client_channel::stands_in(const wire::frame& opened, instant now) {
     return answer(none, now), true;
   }
   if (kind == gossip::kind::bequest && is_unheard) return answer(gossip::claim(), now), true;
+  // The server may show the updates that wait here for their time. Only its engine can say that.
+  if (rests_with_ && !has_heard_engine_ && engine_.objects().waits_for_time()) {
+    rests_with_.reset();
+    expect_frame(now);
+  }
   if (!rests_with_) return false;
   if (kind == gossip::kind::hello) {
     const auto asked = gossip::read<gossip::hello>(opened.body, {});

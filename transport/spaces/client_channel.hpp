@@ -89,6 +89,7 @@ class client_channel {
   // The hashes of the server's vector and of this client's when the space last went to sleep.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> last_rest_;
   bool differs_for_good_ = false, other_data_ = false;
+  bool has_heard_engine_ = false;
   bool was_comparing_ = false;  // after the last frame of this waking time
   std::optional<client_room> refused_;
   std::shared_ptr<const gossip::copy_count> earlier_writes_;  // of a reader, until the server has answered

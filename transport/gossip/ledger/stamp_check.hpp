@@ -35,7 +35,7 @@ class stamp_check {
   void accept(timestamp stamp) { accepted_ = std::max(accepted_, stamp); }
   /// Call it at the keeper and the processes of a shared folder. They share one clock, but follow its jumps
   /// at different times. So each of them goes on accepting the stamps that it would have accepted before a
-  /// jump back.
+  /// jump back. So does a sync server, which cannot read the stamps in a type of the program.
   void share_clock() { shares_clock_ = true; }
   bool shares_clock() const { return shares_clock_; }
   /// Lets such a node note the time. Call it with each frame and tick.

@@ -52,6 +52,8 @@ class role_rules {
   bool erases_own_dead_entries = server_;
   /// A client may not have opened the map, and would find no dead entries in it.
   bool is_judged_by_partners = server_;
+  /// A client or a partner would hide the writes from before the clock of this server was set back.
+  bool tells_accepted_stamps = server_;
   /// The timers of a hidden tab are too slow to renew its presence in time.
   bool reminds_of_presence = server_;
 
