@@ -106,6 +106,22 @@ TEST_CASE("the processes of a shared folder do not confirm the time of their mac
   CHECK(all.count_at(0) == 1);
 }
 
+TEST_CASE("a machine with a fast clock is no heir of sessions, however many jobs it runs") {
+  site all(2);
+  gossip::options of_job = all.options;
+  all.clock_of(1).offset = two_hours;
+  for (std::size_t each = 2; each < 6; ++each) {
+    all.add(of_job);
+    all.clock_of(each).offset = two_hours;
+    all.restart_without_disk(each, of_job);
+  }
+  all.run_for(5min);
+  REQUIRE(all.count_at(1) == 0);
+  CHECK_THAT(all.flaw_of_export(1), Catch::Contains("TTL"));
+  CHECK_FALSE(all.is_safe_to_stop(0));
+  CHECK_FALSE(all.leave(0));
+}
+
 TEST_CASE("the jobs of a machine that is cut off do not confirm its time") {
   site all(3);
   const bool is_folder = GENERATE(false, true), have_left = GENERATE(false, true);

@@ -5,9 +5,7 @@
 #include <chrono>
 #include <utility>
 
-#include "transport/gossip/peers/own_keeper.hpp"
 #include "transport/gossip/roles/rules.hpp"
-#include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -66,29 +64,13 @@ void housekeeping::sweep(instant now) {
   with_.retention.sweep_all(confirmed_time(now), now);
 }
 
-// The jobs and workers of a machine share its clock, and may be all that it reaches. If they counted, one
-// machine with a fast clock would end the entries of the whole cluster.
+// If jobs could confirm the time, one machine with a fast clock would end the entries of the whole cluster.
 std::uint64_t housekeeping::confirmed_time(instant now) const {
-  const auto is_machine = [](const standing& said, const std::string& endpoint) {
-    return !said.told || said.has_disk || !(said.abstains || endpoint.starts_with("out:"));
-  };
-  const auto counts = [&](const peer& each) {
-    // A member need not have said hello.
-    const membership::member* const listed = with_.group ? with_.group->known().find(each.id) : nullptr;
-    if (listed != nullptr && membership::abstains(*listed)) return false;
-    return !is_own_process(each) && !is_own_keeper(with_.options, &each) &&
-           is_machine(with_.standings.of(each).value_or(standing()), each.endpoint);
-  };
-  // The process of a folder stands for its keeper.
-  const bool counts_own =
-      role_rules(with_.options).has_keeper || is_machine(with_.standings.own(), with_.options.endpoint);
-  const auto others =
-      std::ranges::count_if(with_.peers.all(), [&](const auto& each) { return counts(each.second); });
   const std::uint64_t wall = with_.identity.wall();
+  if (with_.peers.time_of_machines(wall, now) != 0) return with_.peers.agreed_time(wall, now);
   // No other machine can ever confirm the time of the only one, or get the entries that it has ended.
-  if (others + (counts_own ? 1 : 0) <= 1 && with_.peers.known() != 0 && !expects_machines())
-    return with_.peers.trusted_time(wall, now);
-  return std::min(with_.peers.agreed_time(wall, now), with_.peers.agreed_time(wall, now, counts, counts_own));
+  const bool is_only = with_.peers.machines() <= 1 && with_.peers.known() != 0 && !expects_machines();
+  return is_only ? with_.peers.trusted_time(wall, now) : 0;
 }
 
 bool housekeeping::expects_machines() const {

@@ -40,7 +40,6 @@ class housekeeping {
     gossip::retention& retention;
     gossip::durability& durability;
     peer_table& peers;
-    const gossip::standings& standings;
     const seed_list& seeds;
     const gossip::contacts& contacts;
     const gossip::comparison& comparison;

@@ -156,6 +156,28 @@ TEST_CASE("the status blames the clock that differs from most others, also witho
   CHECK(problems(all.status()).empty());
 }
 
+TEST_CASE("the jobs of one machine with a wrong clock do not make the others blame their own") {
+  watched all;
+  const std::int64_t offset = GENERATE(86'400'000, -86'400'000);
+  all.clock_of(2).offset = offset;
+  for (std::size_t job = 3; job < 8; ++job) {
+    all.add(gossip::options());
+    all.clock_of(job).offset = offset;
+    all.restart_without_disk(job, all.options(job, {watched::name(2)}));
+  }
+  for (int i = 0; i < 30; ++i, all.run_for(10s)) {
+    for (std::size_t each = 0; each < all.size(); ++each) {
+      const auto put = [&](auto& map, auto& me) { map.put(me, each, i); };
+      all[each].update(all[each].open<hearsay::lww_map<std::size_t, int>>("map", all.now()), put, all.now());
+    }
+  }
+  const auto blames_itself = [&](std::size_t i) {
+    return all.status(i).problem_counts.at(static_cast<std::size_t>(problem_kind::own_clock)) != 0;
+  };
+  CHECK_FALSE(blames_itself(0));
+  CHECK(blames_itself(2));
+}
+
 TEST_CASE("a late answer is no wrong clock") {
   watched all(2);
   all.clog(1, 0);

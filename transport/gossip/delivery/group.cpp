@@ -365,11 +365,19 @@ void group::run_intents(instant now) {
       if (pruning_.is_revived(known(), who))
         update([who](auto& list, replica& me) { return list.declare_left(me, who, {}); }, now);
       pruning_.observe(known(), who, ago(pruning::established_after));
+      mark_job(who);
     }
     if (pruned) pruning_.sweep(known());
     drop_departed(changed, pruned, now);
     if (wanted.empty() && changed_.empty()) return;
   }
+}
+
+// A member need not have said hello.
+void group::mark_job(replica_id who) {
+  const membership::member* const listed = known().find(who);
+  if (peer* const remote = with_.peers.find(who); remote != nullptr && listed != nullptr)
+    remote->is_job |= membership::abstains(*listed);
 }
 
 void group::carry_out(const membership::intent& wanted, instant now) {
@@ -400,6 +408,7 @@ void group::carry_out(const membership::intent& wanted, instant now) {
       break;
     case action::link:
       with_.peers.link(who, wanted.text, own_.max_peers, now);
+      mark_job(who);
       break;
     case action::unlink: {
       const peer* const remote = with_.peers.find(who);

@@ -154,6 +154,7 @@ class group {
   timestamp ago(duration time) const;
   bool has_left(replica_id who) const;
   void drop_departed(const std::vector<replica_id>& changed, bool pruned, instant now);
+  void mark_job(replica_id who);
   void carry_out(const membership::intent& wanted, instant now);
 
   const needs with_;

@@ -106,7 +106,7 @@ peer* peer_table::on_hello(replica_id id, const std::string& endpoint, instant n
     remote.sent = {};
     remote.answers_inquiries.reset();
     remote.handles_churn.reset();
-    remote.takes_updates = remote.takes_pushes = false;
+    remote.takes_updates = remote.takes_pushes = remote.is_job = false;
     remote.joining = true;
     remote.clock_read.reset();
     remote.agreed = remote.in_step = remote.clock = remote.strays = 0;
@@ -272,20 +272,33 @@ const peer* peer_table::latest(const std::function<bool(const peer&)>& fits) con
   return found;
 }
 
-std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now,
-                                      const std::function<bool(const peer&)>& counts, bool counts_own) const {
-  std::vector<std::uint64_t> clocks(counts_own ? 1 : 0, own);
+// The processes of a folder have the clock of their keeper, and clients take the time of their server.
+bool peer_table::has_own_clock(const peer& remote) const {
+  return !remote.takes_pushes && !role_rules(options_).relies_on_server && !is_own_keeper(options_, &remote);
+}
+
+bool peer_table::is_machine(const peer& remote) const { return !remote.is_job && has_own_clock(remote); }
+
+std::size_t peer_table::other_machines() const {
+  return static_cast<std::size_t>(
+      std::ranges::count_if(all(), [this](const auto& each) { return is_machine(each.second); }));
+}
+
+std::uint64_t peer_table::time_of_most(std::uint64_t own, instant now, bool with_jobs) const {
+  std::vector<std::uint64_t> clocks(with_jobs || !is_job_ ? 1 : 0, own);
   for (const auto& [endpoint, each] : all()) {
-    if (counts && !counts(each)) continue;
-    // The processes of a folder have the clock of their keeper, and clients take the time of their server.
-    if (each.takes_pushes || role_rules(options_).relies_on_server || is_own_keeper(options_, &each))
-      continue;
+    if (!(with_jobs ? has_own_clock(each) : is_machine(each))) continue;
     if (!each.clock_read || now - *each.clock_read >= std::chrono::minutes(10)) continue;
     const auto since = static_cast<std::uint64_t>((now - *each.clock_read) / std::chrono::milliseconds(1));
     clocks.push_back(each.clock == 0 ? 0 : std::min(each.clock + since, own));
   }
   std::ranges::sort(clocks);
   return clocks.size() < 2 ? 0 : clocks[(clocks.size() - 1) / 2];
+}
+
+std::uint64_t peer_table::agreed_time(std::uint64_t own, instant now) const {
+  const std::uint64_t of_all = time_of_most(own, now, true), of_machines = time_of_machines(own, now);
+  return of_machines != 0 ? std::min(of_all, of_machines) : of_all;
 }
 
 bool peer_table::is_ahead(std::uint64_t time, std::uint64_t of_clock) const {

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <cstdint>
+#include <string_view>
 
 #include <hearsay/gossip/message.hpp>
 
@@ -31,6 +32,11 @@ struct standing {
 
   /// True if the node has had the data of its cluster at some time.
   bool has_data() const { return caught_up || once_caught_up; }
+
+  /// True if the node at this endpoint has no disk, and either abstains or only dials out.
+  bool is_job(std::string_view endpoint) const {
+    return told && !has_disk && (abstains || endpoint.starts_with("out:"));
+  }
 
   bool operator==(const standing&) const = default;
 

@@ -19,6 +19,7 @@ bool standings::on_hello(const peer& from, const hello& body) {
   const std::optional<standing> before = of(from);
   const standing said = standing::in(body.abilities);
   record_of(from.id) = {.said = said};
+  with_.peers.find(from.id)->is_job = said.is_job(from.endpoint);
   return !before || before->caveats() != said.caveats() || before->alone != said.alone;
 }
 
@@ -44,6 +45,8 @@ bool standings::is_silent(const peer& remote, instant now) const {
 void standings::announce(const standing& own) {
   if (std::exchange(own_, own) == own) return;
   with_.out.set_standing(own);
+  // The process of a folder stands for its keeper.
+  with_.peers.set_job(own.is_job(with_.options.endpoint) && !role_rules(with_.options).has_keeper);
   // The others learn of it when they ask again.
   std::size_t room = with_.options.outbox_frames / 4;
   for (const auto& [endpoint, each] : with_.peers.all()) {

@@ -49,7 +49,13 @@ void clock_watch::on_ahead(const peer& from, const ahead& body, instant now) {
 bool clock_watch::most_disagree(std::map<replica_id, instant>& peers, replica_id by, instant now) {
   std::erase_if(peers, [&](const auto& each) { return each.second <= now || !with_.peers.find(each.first); });
   peers[by] = now + 2 * warning_pause;
-  return 2 * peers.size() > with_.peers.known();
+  const std::size_t machines = with_.peers.other_machines();
+  if (machines == 0) return 2 * peers.size() > with_.peers.known();
+  const auto is_machine = [this](const auto& each) {
+    const peer* const remote = with_.peers.find(each.first);
+    return remote != nullptr && with_.peers.is_machine(*remote);
+  };
+  return 2 * static_cast<std::size_t>(std::ranges::count_if(peers, is_machine)) > machines;
 }
 
 void clock_watch::on_time(peer& from, std::uint64_t wall, instant now) {

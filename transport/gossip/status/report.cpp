@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -86,14 +87,18 @@ class member_report {
            "it has not returned since its shutdown, and counts in majorities");
   }
 
-  /// This node blames its own clock only if most members differ from it in the same direction.
+  /// This node blames its own clock only if most machines differ from it in the same direction.
   void judge_clocks() {
     const duration allowed = node_.options.max_clock_lead / 2;
     std::vector<const member_status*> ahead, behind;
-    std::size_t measured = 0;
+    const bool has_machines = node_.peers.other_machines() != 0;
+    const auto counts = [&](const member_status* each) {
+      return !has_machines || !jobs_.contains(each->name);
+    };
+    std::ptrdiff_t measured = 0;
     for (const member_status& each : to_.members) {
       if (each.state != "alive" || !each.clock_offset) continue;
-      ++measured;
+      measured += counts(&each) ? 1 : 0;
       if (std::chrono::abs(*each.clock_offset) > allowed)
         (*each.clock_offset > duration{0} ? ahead : behind).push_back(&each);
     }
@@ -101,7 +106,7 @@ class member_report {
       const auto seconds = [](const member_status* of) {
         return whole_seconds(std::chrono::abs(*of->clock_offset));
       };
-      if (some->size() > 1 && 2 * some->size() > measured) {
+      if (const auto count = std::ranges::count_if(*some, counts); count > 1 && 2 * count > measured) {
         tell(problem_kind::own_clock, {},
              fmt::format("it is {} s {} the clocks of {} members", seconds(some->front()),
                          some == &ahead ? "behind" : "ahead of", some->size()));
@@ -162,13 +167,17 @@ class member_report {
 
   void add(replica_id who, member_status row) {
     const survey::record& known = node_.survey.of(who);
-    row.version = version_of(known, node_.peers.find(who));
+    const peer* const remote = node_.peers.find(who);
+    row.version = version_of(known, remote);
     const membership::member* const listed = node_.group ? node_.group->known().find(who) : nullptr;
-    const bool is_job = listed != nullptr && membership::abstains(*listed);
+    // The list lacks a job whose clock is far ahead.
+    const bool is_job =
+        listed != nullptr ? membership::abstains(*listed) : remote != nullptr && remote->is_job;
+    if (is_job) jobs_.insert(row.name);
     row.clock_offset = known.clock_offset;
     if (known.shown) row.lag = known.lag;
     if (row.state == "alive") {
-      const bool is_elsewhere = !is_job && !is_own_keeper(node_.options, node_.peers.find(who));
+      const bool is_elsewhere = !is_job && !is_own_keeper(node_.options, remote);
       if (is_elsewhere && !known.cannot_save && !known.incomplete && !may_have_ended(who, row.endpoint))
         shared_until_ = std::max(shared_until_, known.complete_until);
       if (known.cannot_save) tell(problem_kind::member_behind, row.name, "it cannot save updates");
@@ -193,6 +202,7 @@ class member_report {
   engine_status& to_;
   const instant now_;
   std::map<std::string, lost_member> lost_;
+  std::set<std::string> jobs_;
   instant shared_until_ = instant::min();
 };
 

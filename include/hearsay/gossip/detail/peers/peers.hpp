@@ -58,6 +58,7 @@ struct peer {
   std::optional<bool> handles_churn{};         ///< likewise
   bool takes_updates = false;                  ///< likewise, or from its last confirmation
   bool takes_pushes = false;                   ///< likewise; also true for a client of this node
+  bool is_job = false;                         ///< see `standing::is_job`
   bool joining = true;                         ///< see `newcomers`
   std::string failure{};             ///< why the transport has failed to connect to it since its last frame
   std::optional<role> attached{};    ///< see `engine::attach`; such a peer gets no regular hellos
@@ -137,13 +138,22 @@ class peer_table {
   /// The peer that has sent a frame last, of those that answer and that `fits` accepts, or null. O(n).
   const peer* latest(const std::function<bool(const peer&)>& fits = {}) const;
 
-  /// The latest time that most clocks have passed: `own`, and those that peers have shown in the last ten
-  /// minutes. A peer that has the same clock as this node does not count. 0 without such a time. O(n log n).
-  /// It looks only at the peers that `counts` accepts, and takes `own` only as a limit unless it
-  /// `counts_own`.
-  std::uint64_t agreed_time(std::uint64_t own, instant now,
-                            const std::function<bool(const peer&)>& counts = {},
-                            bool counts_own = true) const;
+  /// False for a peer that may share its clock with another node: a job, a client, or a part of this node's
+  /// folder. The jobs of one machine can be most peers, or all that it reaches.
+  bool is_machine(const peer& remote) const;
+  /// How many peers are. O(n).
+  std::size_t other_machines() const;
+  /// The same, with this node unless it is a job.
+  std::size_t machines() const { return other_machines() + (is_job_ ? 0 : 1); }
+  void set_job(bool is_job) { is_job_ = is_job; }
+
+  /// The latest time that most machines have passed: this one with the time `own`, and the peers that have
+  /// shown their clocks in the last ten minutes. 0 without two such clocks. O(n log n).
+  std::uint64_t time_of_machines(std::uint64_t own, instant now) const {
+    return time_of_most(own, now, false);
+  }
+  /// The same, but jobs can make it earlier, and stand in for missing machines.
+  std::uint64_t agreed_time(std::uint64_t own, instant now) const;
   /// True if a time is further ahead of a clock than right clocks may differ.
   bool is_ahead(std::uint64_t time, std::uint64_t of_clock) const;
   /// The agreed time if `own` is ahead of it in that way, and otherwise `own`.
@@ -201,6 +211,9 @@ class peer_table {
   /// The longest silence of a live peer in an idle cluster.
   duration max_silence() const;
 
+  bool has_own_clock(const peer& remote) const;
+  std::uint64_t time_of_most(std::uint64_t own, instant now, bool with_jobs) const;
+
   const options& options_;
   std::map<std::string, peer> by_endpoint_;
   std::map<replica_id, peer*> sources_;  // the peers with an id, except for the readers
@@ -208,6 +221,7 @@ class peer_table {
   std::vector<replica_id> deck_;
   std::vector<replica_id> neighbours_;
   std::size_t members_ = 0;
+  bool is_job_ = false;                  // this node
   instant hello_at_ = (instant::max)();  // no hello is due before
   duration usual_trip_{0};               // average round-trip time of all peers, 0 until measured
   std::map<replica_id, peer*> readers_;
