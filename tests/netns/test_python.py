@@ -185,6 +185,24 @@ def test_a_restarted_folder_begins_with_the_data_of_its_seed():
     assert run(beta, resumes + program).startswith("110 ")
 
 
+def test_the_first_processes_of_a_folder_outlast_a_long_copy():
+    alpha, beta = hosts()
+    alpha.launch(sys.executable, "-c", BEGIN + """
+    node.map("photos").update({str(i): os.urandom(10_000).hex() for i in range(110)})
+    print("filled", flush=True)
+    signal.pause()
+""", SECRET=SECRET)
+    until(lambda: "filled" in alpha.log())
+    slow(alpha, "lan", "500kbit")  # so the copy takes 35 s
+    assert run(beta, """import concurrent.futures, os, hearsay
+def start(_):
+    with hearsay.Node(shared_dir="beta/data", seeds=["tcp://peers:7400"], secret=os.environ["SECRET"]) as node:
+        return node.catch_up(60) and len(node.map("photos"))
+
+print(*concurrent.futures.ThreadPoolExecutor().map(start, range(2)))
+""").split()[-2:] == ["110", "110"]
+
+
 def test_a_node_with_the_keys_of_an_invitation():
     alpha, beta = hosts()
     alpha("keys", "init")

@@ -112,7 +112,7 @@ TEST_CASE_METHOD(shared_folder_test, "a folder whose seeds are silent is no majo
   first.sync();
   CHECK(visits(second).value() == 1);
   CHECK_FALSE(first.catch_up(300ms));
-  CHECK(log.await("begins empty") == 1);
+  CHECK(log.await("begins with what it has") == 1);
 }
 
 TEST_CASE_METHOD(shared_folder_test, "a job whose clock is far ahead does not take a folder to the future") {

@@ -85,7 +85,7 @@ void folder_keeper::start(publisher& out, detail::function_ref<bool()> is_in_use
   taken_.clear();
   last_seed_ = reached_seed_ = refused_seed_ = {};
   listen_in_folder();
-  if (is_new || !takes_over) await_seeds(is_new);
+  if (is_new || !takes_over) await_seeds();
 }
 
 // On a file system without sockets, the processes dial the TCP port, as those of version 0.4 do.
@@ -97,14 +97,13 @@ void folder_keeper::listen_in_folder() {
 
 // The processes catch up with the keeper only. Without the data of its seeds, they would read old or empty
 // objects, and write to names that the cluster has erased.
-void folder_keeper::await_seeds(bool is_new) {
-  using namespace std::chrono_literals;
+void folder_keeper::await_seeds() {
   bool has_seeds = false;
   running_->run(
       [&](const gossip::engine&) { has_seeds = running_->seeds().has_other_than(running_->endpoint()); });
-  if (has_seeds && !running_->catch_up(seed_patience, 1min))
-    running_->out().log().write(fmt::format("no seed has sent its data, so the folder {} begins {}",
-                                            options_.data_dir, is_new ? "empty" : "with what it had"));
+  if (has_seeds && !running_->catch_up(seed_patience, longest_copy))
+    running_->out().log().write(fmt::format(
+        "no seed has sent all its data yet, so the folder {} begins with what it has", options_.data_dir));
 }
 
 void folder_keeper::save_options() {

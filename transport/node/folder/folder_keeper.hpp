@@ -57,6 +57,8 @@ class folder_keeper {
  public:
   /// The longest wait for a seed that is silent.
   static constexpr gossip::duration seed_patience = std::chrono::seconds(2);
+  /// The longest wait of a starting keeper for seeds that keep sending.
+  static constexpr gossip::duration longest_copy = std::chrono::minutes(1);
 
   /// Throws if no node can have these options.
   explicit folder_keeper(const folder_options& of);
@@ -78,7 +80,7 @@ class folder_keeper {
  private:
   std::shared_ptr<gossip::object> make_object(const std::string& name, std::uint32_t type,
                                               const wire::limits& most);
-  void await_seeds(bool is_new);
+  void await_seeds();
   void listen_in_folder();
   void save_options();       // requires `mutex_`
   void take_added_seeds();   // requires `mutex_`

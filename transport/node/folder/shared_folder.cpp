@@ -65,7 +65,10 @@ bool shared_folder::join() {
   instant failing_since = instant::max();
   bool listed = true;
   std::uint64_t received = 0;
-  for (instant end = steady_now() + patience; steady_now() < end;) {
+  // A keeper that starts, here or in another process, first copies the data of its seeds.
+  const gossip::duration start_time = options_.has_seeds() ? folder_keeper::longest_copy : 0s;
+  bool has_keeper = false;
+  for (instant end = steady_now() + start_time + patience; steady_now() < end;) {
     try {
       listed &= follow();
       failing_since = instant::max();
@@ -81,7 +84,8 @@ bool shared_folder::join() {
       roster_.others();  // removes the files of ended processes
       return listed;
     }
-    if (const std::uint64_t now = mirror_->received(); std::exchange(received, now) != now)
+    const bool is_first_note = !followed_.note.endpoint.empty() && !std::exchange(has_keeper, true);
+    if (const std::uint64_t now = mirror_->received(); std::exchange(received, now) != now || is_first_note)
       end = steady_now() + patience;
     std::this_thread::sleep_for(join_pause);
   }
