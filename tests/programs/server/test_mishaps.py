@@ -80,6 +80,15 @@ def test_a_slow_link_carries_a_large_update_and_a_forgotten_connection_is_replac
     assert server.value("list/1", "hits") == 1
 
 
+def test_a_client_with_a_folder_leaves_over_a_slow_link(site):
+    server = site.server()
+    ann = site.client(SlowLink(site, server), data_dir=site.folder / "ann")
+    ann.map("notes").update(large := {str(i): os.urandom(20_000).hex() for i in range(40)})  # takes 12 s
+    assert ann.leave()
+    server.kill()
+    assert server.start().value("list/1", "notes") == large
+
+
 def test_a_stopped_client_holds_up_nobody_and_then_catches_up(site):
     server = site.server("--rate", "64MB")
     stopped = site.start(*script(site.folder, f"""

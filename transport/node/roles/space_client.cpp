@@ -56,8 +56,13 @@ class space_client final : public node_role {
     });
     if (!has_succeeded(facts)) facts.synced = reaches_server();
     before_stop();
+    std::shared_ptr<const gossip::copy_count> copies;
+    core->run([&](gossip::engine& engine) { copies = engine.count_copies(with_server, steady_now()); });
     core->stop();  // it goes on while a slow link makes progress
-    core->run([&](const gossip::engine& engine) { facts.confirmed |= engine.is_confirmed(); });
+    core->run([&](const gossip::engine& engine) {
+      facts.confirmed |= engine.is_confirmed();
+      facts.synced |= copies->enough && engine.is_confirmed();
+    });
     return has_succeeded(facts);
   }
 
