@@ -128,6 +128,7 @@ export class Text extends EventTarget {
   mark(from, to, name, { value = "", grows = false, joins = false } = {}) {
     if (!(Number.isInteger(from) && Number.isInteger(to) && from >= 0 && from <= to && to <= this.value.length))
       throw new RangeError(`A mark from ${from} to ${to} is not within the text, which has a length of ${this.value.length}.`);
+    if (well_formed(String(name)) !== String(name)) throw new TypeError("The name of a mark has half a surrogate pair. Cut strings between characters.");
     this.#markings.push({ from, to, name, value, grows, joins });
     this.#reverts = [];
     this.#send();

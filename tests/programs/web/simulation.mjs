@@ -327,6 +327,7 @@ const cases = {
     page.hearsay.addEventListener("refused", () => ++refusals);
     page.text.edit(0, 0, "a😀\ud83d");
     page.text.edit(2, 0, "b");
+    assert.throws(() => page.text.mark(0, 1, "comment \ud83d"), TypeError);
     page.text.edit(0, 0, "x".repeat(100_000));
     await settle(page);
     assert.equal(refusals, 1);
