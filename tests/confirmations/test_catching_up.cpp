@@ -522,6 +522,23 @@ TEST_CASE("a node has not caught up while its slow clock hides updates") {
   CHECK(all.read(seeded::job, map) == token_set{1});
 }
 
+TEST_CASE("the worker of a job with a slow clock learns that it waits in vain") {
+  seeded all;
+  all.start_all();
+  all.write(0, map, 1);
+  REQUIRE(all.sync(0, 3));
+  const std::size_t worker = all.size();
+  all.add(gossip::options());
+  all.crash(worker);
+  all.clock_of(seeded::job).offset = all.clock_of(worker).offset = -day;
+  all.start_job(all.options.seeds);
+  all.read(seeded::job, map);
+  REQUIRE_FALSE(all.catches_up(seeded::job, 5s));
+  all.options.seeds = {seeded::name(seeded::job)};
+  all.restart_without_disk(worker, all.options);
+  CHECK(all.run_until(all.now() + 1s, [&] { return all[worker].cannot_catch_up(); }));
+}
+
 TEST_CASE("a node catches up with more possible sources than it follows") {
   members all(12);
   all.write(0, set, 0);

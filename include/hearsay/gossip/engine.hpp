@@ -419,7 +419,7 @@ class engine {
   /// The same for the data of its first peer, which may be a new node, too.
   bool has_joined() const;
   /// True if this node has all that its sources offer, but cannot catch up before missing seeds answer, or
-  /// before its slow clock is corrected.
+  /// before a slow clock is corrected.
   bool cannot_catch_up() const;
 
  private:

@@ -228,7 +228,7 @@ const peer* catching_up::doubting_seed() const {
   if (!is_blocked() || verdict_.doubt == 0 || !verdict_.may_found) return nullptr;
   return with_.peers.latest([this](const peer& each) {
     const std::optional<standing> said = with_.standings.of(each);
-    return sources_.contains(each.id) && said && (!said->may_found || said->doubt != 0);
+    return sources_.contains(each.id) && said && said->settled && (!said->may_found || said->doubt != 0);
   });
 }
 

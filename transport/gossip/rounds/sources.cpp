@@ -73,7 +73,11 @@ source_verdict judge_sources(const source_facts& is) {
   // A seed that is not settled is about to have more.
   const bool is_final = those([](const other& each) { return each.seed && !each.said.settled; }).empty();
   verdict.suffices = is_final && has_half && verdict.doubt == 0;
-  verdict.lacks_seeds = is_final && !verdict.suffices;
+  // One with a slow clock may never settle.
+  const auto will_settle = [](const other& each) {
+    return each.seed && !each.said.settled && !each.said.holds_back;
+  };
+  verdict.lacks_seeds = those(will_settle).empty() && (!has_half || verdict.doubt != 0);
   return verdict;
 }
 
