@@ -41,6 +41,18 @@ class watched : public hearsay::sim::cluster {
     run_for(250ms);
     return (*this)[i].status(now());
   }
+  bool blames_own_clock(std::size_t i) {
+    return status(i).problem_counts.at(static_cast<std::size_t>(problem_kind::own_clock)) != 0;
+  }
+  /// Lets all nodes write to a map.
+  void write_stamps_for(gossip::duration time) {
+    for (const gossip::instant end = now() + time; now() < end; run_for(10s)) {
+      for (std::size_t i = 0; i < size(); ++i) {
+        const auto put = [i](auto& map, auto& me) { map.put(me, i, 0); };
+        (*this)[i].update((*this)[i].open<hearsay::lww_map<std::size_t, int>>("map", now()), put, now());
+      }
+    }
+  }
   void change(const std::string& object, const auto& how, std::size_t i = 0) {
     (*this)[i].update((*this)[i].open<words>(object, now()), how, now());
     (*this)[i].flush(now());
@@ -165,17 +177,24 @@ TEST_CASE("the jobs of one machine with a wrong clock do not make the others bla
     all.clock_of(job).offset = offset;
     all.restart_without_disk(job, all.options(job, {watched::name(2)}));
   }
-  for (int i = 0; i < 30; ++i, all.run_for(10s)) {
-    for (std::size_t each = 0; each < all.size(); ++each) {
-      const auto put = [&](auto& map, auto& me) { map.put(me, each, i); };
-      all[each].update(all[each].open<hearsay::lww_map<std::size_t, int>>("map", all.now()), put, all.now());
-    }
+  all.write_stamps_for(5min);
+  CHECK_FALSE(all.blames_own_clock(0));
+  CHECK(all.blames_own_clock(2));
+}
+
+TEST_CASE("among fewer than three machines, the jobs decide whose clock is wrong") {
+  watched all(GENERATE(1U, 2U));
+  const std::size_t fast = all.size() - 1, job = all.size();
+  for (std::size_t each = job; each < job + 4; ++each) {
+    all.add(gossip::options());
+    all.restart_without_disk(each, all.options(each, {watched::name(0)}));
   }
-  const auto blames_itself = [&](std::size_t i) {
-    return all.status(i).problem_counts.at(static_cast<std::size_t>(problem_kind::own_clock)) != 0;
-  };
-  CHECK_FALSE(blames_itself(0));
-  CHECK(blames_itself(2));
+  all.run_for(10s);
+  all.clock_of(fast).offset = 7'200'000;
+  all.write_stamps_for(5min);
+  CHECK(all.blames_own_clock(fast));
+  CHECK_FALSE(all.blames_own_clock(job));
+  CHECK(all.blames_own_clock(0) == (fast == 0));
 }
 
 TEST_CASE("a late answer is no wrong clock") {

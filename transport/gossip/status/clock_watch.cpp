@@ -50,7 +50,8 @@ bool clock_watch::most_disagree(std::map<replica_id, instant>& peers, replica_id
   std::erase_if(peers, [&](const auto& each) { return each.second <= now || !with_.peers.find(each.first); });
   peers[by] = now + 2 * warning_pause;
   const std::size_t machines = with_.peers.other_machines();
-  if (machines == 0) return 2 * peers.size() > with_.peers.known();
+  // Among fewer than three machines, none can be outvoted.
+  if (machines < 2) return 2 * peers.size() > with_.peers.known();
   const auto is_machine = [this](const auto& each) {
     const peer* const remote = with_.peers.find(each.first);
     return remote != nullptr && with_.peers.is_machine(*remote);

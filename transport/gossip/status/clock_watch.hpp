@@ -16,8 +16,8 @@ namespace hearsay::gossip {
 /// Finds out whose clock is wrong when stamps are from the future, and warns that node. It owns the list of
 /// peers that disagree with this node's clock.
 ///
-/// > This node blames its own clock only if most other machines disagree with it, or most peers if it has no
-/// others.
+/// > This node blames its own clock only if most other machines disagree with it, or most peers if there
+/// are fewer than two of these.
 class clock_watch {
  public:
   struct needs {

@@ -91,7 +91,7 @@ class member_report {
   void judge_clocks() {
     const duration allowed = node_.options.max_clock_lead / 2;
     std::vector<const member_status*> ahead, behind;
-    const bool has_machines = node_.peers.other_machines() != 0;
+    const bool has_machines = node_.peers.other_machines() >= 2;  // see `clock_watch`
     const auto counts = [&](const member_status* each) {
       return !has_machines || !jobs_.contains(each->name);
     };
