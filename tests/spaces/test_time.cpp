@@ -183,6 +183,44 @@ TEST_CASE_METHOD(priced,
   CHECK(price(ann) == "old");
 }
 
+TEST_CASE_METHOD(priced, "a client that stays connected learns what its corrected server has accepted") {
+  ann.fixed_token = all.token_for({.valid = 96h});
+  all.run(1h);
+  ann.start(), prices(ann), all.run(5s);
+  set_server(day, false);
+  start(bob, day), put(bob, "new"), bob.crash();
+  sleep();
+  REQUIRE(price(ann) == "old");
+  set_server(0, false);
+  CHECK(all.run(2min, [&] { return price(ann) == "new"; }));
+}
+
+TEST_CASE_METHOD(priced, "a client with a fast clock that keeps writing takes no other one to its time") {
+  REQUIRE(start(ann, 0) == "old");
+  bob.fixed_token = all.token_for({"bob"});
+  all.run(20min);  // so the token does not correct him
+  bob.clock_error = 5 * minute;
+  bob.start();
+  constexpr int count = 720, per_minute = 120;
+  for (int i = 0; i < count; ++i, all.run(500ms)) {
+    bob.engine->update(
+        prices(bob), [&](auto& map, auto& me) { map.put(me, 0, std::to_string(i)); }, all.now);
+    bob.serve();
+  }
+  CHECK(std::stoi(price(ann)) < count - 3 * per_minute);
+}
+
+TEST_CASE_METHOD(priced, "a space that nobody has written to keeps no trace of a fast clock of its server") {
+  ann.fixed_token = all.token_for({.valid = 96h});
+  ann.start();
+  set_server(day, false);
+  ann.crash(), ann.start(), all.run(5s);
+  set_server(0, false);
+  ann.crash(), ann.start(), all.run(5s);
+  CHECK(frames_in(ann, gossip::kind::hello) == 0);
+  CHECK(server.logged == std::vector<std::string>());
+}
+
 TEST_CASE_METHOD(clocks, "a jump of the server's clock neither moves nor disconnects a client") {
   ann.clock_error = GENERATE(0, -minute, 10 * minute);
   restart();

@@ -307,7 +307,9 @@ class client::parts {
     // too.
     if (!body.saves && options_.servers.size() > (stable ? 1 : failures_ + 1))
       return give_up("it cannot save updates", now);
-    if (body.time != 0) avoid_fast_clock(body.time, now);
+    if (body.time == 0) return;
+    channel_->on_server_time(body.time);
+    avoid_fast_clock(body.time, now);
   }
   void on(const channel_end& body, instant now) {
     if (body.channel == heartbeat::refused_channel) return on(pulse{true}, now);

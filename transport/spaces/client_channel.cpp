@@ -20,7 +20,7 @@ void client_channel::on_joined(const joined& body, instant now) {
   if (admitted_.user.empty()) expect_frame(now);
   admitted_ = body;
   beat.on_joined(body, now);
-  server_ahead_ = static_cast<std::int64_t>(body.time - engine_.self().time().wall());
+  on_server_time(body.time);
   if (matters) engine_.reconnect(now);  // its hello could wake a space that is just going to sleep
 }
 
@@ -43,6 +43,14 @@ void client_channel::on_frame(std::span<const std::byte> frame, instant now) {
     engine_.attach(server_, server_id_, gossip::role::server, now);
   engine_.receive(frame, now);
   was_comparing_ = engine_.transferring();
+}
+
+void client_channel::on_server_time(std::uint64_t time) {
+  const auto ahead = static_cast<std::int64_t>(time - engine_.self().time().wall());
+  // A server whose clock is set back begins to tell which stamps it has accepted.
+  if (std::chrono::milliseconds(std::exchange(server_ahead_, ahead) - ahead) >
+      engine_.options().max_clock_lead)
+    has_heard_engine_ = false;
 }
 
 void client_channel::on_resting(const fingerprint& with, instant now) {

@@ -30,6 +30,7 @@ class client_channel {
 
   void on_joined(const joined& body, instant now);
   void on_frame(std::span<const std::byte> frame, instant now);
+  void on_server_time(std::uint64_t time);
   void on_resting(const fingerprint& with, instant now);
   void on_no_room(std::uint64_t allowed, instant now);
   /// Makes the server a peer before its first frame.
@@ -89,8 +90,8 @@ class client_channel {
   // The hashes of the server's vector and of this client's when the space last went to sleep.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> last_rest_;
   bool differs_for_good_ = false, other_data_ = false;
-  bool has_heard_engine_ = false;
-  bool was_comparing_ = false;  // after the last frame of this waking time
+  bool has_heard_engine_ = false;  // since the clock of the server was last set back
+  bool was_comparing_ = false;     // after the last frame of this waking time
   std::optional<client_room> refused_;
   std::shared_ptr<const gossip::copy_count> earlier_writes_;  // of a reader, until the server has answered
   std::uint64_t confirmations_ = 0;                           // before that wait

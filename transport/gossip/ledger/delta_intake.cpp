@@ -33,6 +33,7 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
   const std::uint64_t additions = with_.postponed.additions();
   const bool unbatched = copied || from == source::log;
   const bool open = at->second.state != nullptr;
+  if (!open && limited) with_.stamps.on_unread_delta();
   bool kept = true, news = false;
   if (copied && !open) {
     kept = snapshot != nullptr ? with_.postponed.keep_snapshot(at, std::move(parts), *snapshot, now)

@@ -13,6 +13,7 @@
 #include "transport/gossip/ledger/merger.hpp"
 #include "transport/gossip/ledger/opener.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/ledger/stamp_check.hpp"
 #include "transport/gossip/ledger/unbatched_changes.hpp"
 
 namespace hearsay::gossip {
@@ -29,6 +30,7 @@ class delta_intake {
     object_table& objects;
     gossip::gaps& gaps;
     unbatched_changes& unbatched;
+    stamp_check& stamps;
     postponed_deltas& postponed;
     gossip::merger& merger;
     unused_objects& unused;

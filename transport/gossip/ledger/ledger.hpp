@@ -81,8 +81,8 @@ struct ledger {
                        unused, discards, late}};
   gossip::opener opener{
       {options, identity, origins, objects, gaps, ttls, stamps, postponed, merger, unused, erased}};
-  delta_intake deltas{{options, stats, events, objects, gaps, unbatched, postponed, merger, unused, erased,
-                       opener, late, written}};
+  delta_intake deltas{{options, stats, events, objects, gaps, unbatched, stamps, postponed, merger, unused,
+                       erased, opener, late, written}};
 
   // The three sources of such deltas.
   direct_writes direct{{options, identity, objects, recorder, unbatched, flushes, written, discards, own,

@@ -6,6 +6,8 @@
 #include <chrono>
 #include <vector>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -33,6 +35,12 @@ void stamp_check::read_clock() {
   if (!time.is_future(time.last())) return time.witness(timestamp::from_milliseconds(time.wall()));
   const auto lead = static_cast<std::uint64_t>(with_.options.max_clock_lead / std::chrono::milliseconds(1));
   accept(timestamp::from_milliseconds(time.last().milliseconds() + lead));
+}
+
+void stamp_check::on_unread_delta() {
+  if (!role_rules(with_.options).tells_accepted_stamps) return;
+  clock& time = with_.identity.time();
+  time.witness(timestamp::from_milliseconds(time.wall() + wall_clock::tolerance));
 }
 
 std::optional<refusal> stamp_check::check(const object& type, delta_parts& delta, replica_id writer,

@@ -35,11 +35,14 @@ class stamp_check {
   void accept(timestamp stamp) { accepted_ = std::max(accepted_, stamp); }
   /// Call it at the keeper and the processes of a shared folder. They share one clock, but follow its jumps
   /// at different times. So each of them goes on accepting the stamps that it would have accepted before a
-  /// jump back. So does a sync server, which cannot read the stamps in a type of the program.
+  /// jump back.
   void share_clock() { shares_clock_ = true; }
   bool shares_clock() const { return shares_clock_; }
   /// Lets such a node note the time. Call it with each frame and tick.
   void read_clock();
+  /// Call it for a delta of an object that is not open. A server cannot read its stamps, and so notes the
+  /// latest one that a client with the server's time can have made.
+  void on_unread_delta();
   /// The latest of the accepted stamps.
   timestamp accepted() const { return accepted_; }
   /// Removes and returns the origins whose deltas were set aside because their stamps are too far ahead, and

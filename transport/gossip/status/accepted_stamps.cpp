@@ -19,8 +19,7 @@ constexpr duration new_for = std::chrono::seconds(5);  // the running processes 
 
 accepted_stamps::accepted_stamps(const needs& with)
     : with_(with), saved_(with.stamps.accepted().milliseconds()) {
-  if (role_rules(with_.options).has_keeper || role_rules(with_.options).tells_accepted_stamps)
-    with_.stamps.share_clock();
+  if (role_rules(with_.options).has_keeper) with_.stamps.share_clock();
 }
 
 bool accepted_stamps::was_set_back() const {
@@ -32,6 +31,12 @@ bool accepted_stamps::is_told(const peer& remote) const {
   return is_own_process(remote) || is_own_keeper(with_.options, &remote);
 }
 
+// At once, since the next frame can make this node catch up.
+void accepted_stamps::merge_accepted(instant now) {
+  with_.postponed.retry_early_ones(now);
+  with_.batches.retry(now);
+}
+
 void accepted_stamps::on_hello(const peer& from, const hello& body, instant now) {
   if (is_own_process(from)) {
     with_.stamps.share_clock();
@@ -41,8 +46,11 @@ void accepted_stamps::on_hello(const peer& from, const hello& body, instant now)
   // a new keeper cannot have noticed a jump from before its start.
   const bool is_believed = from.attached == role::server || is_own_keeper(with_.options, &from) ||
                            (is_own_process(from) && (was_set_back() || now < first_process_ + new_for));
-  if ((body.abilities & hello_bits::has_latest_stamp) != 0 && is_believed)
+  if ((body.abilities & hello_bits::has_latest_stamp) != 0 && is_believed) {
+    const timestamp before = with_.stamps.accepted();
     with_.stamps.accept(timestamp::from_milliseconds(body.asked_at));
+    if (with_.stamps.accepted() != before) merge_accepted(now);
+  }
   tick(now);
 }
 
@@ -52,7 +60,7 @@ void accepted_stamps::on_question(const peer& from) {
 }
 
 void accepted_stamps::tick(instant now) {
-  if (!with_.stamps.shares_clock() && !role_rules(with_.options).relies_on_server) return;
+  if (!with_.stamps.shares_clock() && !role_rules(with_.options).has_only_attached_peers) return;
   with_.stamps.read_clock();
   const std::uint64_t latest = with_.stamps.accepted().milliseconds();
   if (latest <= told_ + told_step || !was_set_back()) return;
@@ -60,8 +68,8 @@ void accepted_stamps::tick(instant now) {
   for (const auto& [endpoint, each] : with_.peers.all()) {
     if (is_told(each)) with_.out.send(endpoint, hello{with_.options.endpoint, true});
   }
-  with_.postponed.retry_early_ones(now);
-  with_.batches.retry(now);  // before the next frame can make this node catch up
+  // In a space, the limit can rise with each update of one fast writer, and would release the next one.
+  if (with_.stamps.shares_clock()) merge_accepted(now);
   if (!with_.recorder || latest <= saved_ + saved_step) return;
   saved_ = latest;
   with_.recorder->copied();  // only a checkpoint has the limit, which the next process and a restore need

@@ -45,6 +45,7 @@ class accepted_stamps {
 
  private:
   bool was_set_back() const;
+  void merge_accepted(instant now);
   bool is_told(const peer& remote) const;
 
   const needs with_;
