@@ -90,7 +90,7 @@ enum class event_kind : std::uint8_t {
   /// The clock of this node was ahead, and is right again. `text` says when other nodes see what was written
   /// meanwhile. Also: the client of a space has taken the time of its server.
   clock_corrected,
-  /// The clock of this node is behind those of most peers, so it sets their updates aside for now. With a
+  /// The clock of this node is behind those of most machines, so it sets their updates aside. With a
   /// single peer, nobody knows which of the two clocks is wrong.
   clock_behind,
   /// An update of `object` on this node exceeds `options::update_bytes`, so other nodes can see parts of it.
