@@ -533,6 +533,8 @@ std::optional<std::uint64_t> engine::hash() const {
 
 deadline engine::hash_from() const { return parts_->ledger.retention.expired().deadlines_before; }
 
+std::uint64_t engine::expired_until() const { return parts_->ledger.ttls.expired_until(); }
+
 const version_vector& engine::versions() const { return parts_->ledger.versions; }
 
 const object_table& engine::objects() const { return parts_->ledger.objects; }

@@ -80,7 +80,7 @@ struct engine_parts {
   gossip::pushes pushes{{options, ledger.versions, peers, rounds, sender}};
   dead_entries dead{
       {options, identity, ledger.copied, ledger.durability, peers, out, standings, copies, goals}};
-  partner_copies partners{{ledger.durability, peers, standings, goals, rounds}};
+  partner_copies partners{{ledger.durability, ledger.retention, peers, standings, goals, rounds}};
   gossip::rejoining rejoining{{options, identity, peers, out, seeds, goals, rounds}};
   gossip::catching_up catching_up;
 

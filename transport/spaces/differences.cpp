@@ -8,7 +8,7 @@ namespace hearsay::spaces {
 bool differences::compare(const fingerprint& resting) {
   awaited_write_ = 0;
   const auto is_equal = [&](const auto& each) {
-    return each.second.theirs && resting.matches(*each.second.theirs);
+    return !each.second.must_wake && each.second.theirs && resting.matches(*each.second.theirs);
   };
   return std::erase_if(partners_, is_equal) != 0 && partners_.empty();
 }

@@ -14,9 +14,11 @@ namespace hearsay::spaces {
 /// > Neither time nor the sleep of the space ends a difference. Only the data on the disk does.
 class differences {
  public:
-  /// Notes that a partner has the space, and with which content if it rests there.
-  void add(server::connection partner, const std::optional<fingerprint>& theirs) {
-    partners_[partner] = {theirs};
+  /// Notes that a partner has the space, and with which content if it rests there. With `must_wake`, this
+  /// server's own fingerprint proves nothing.
+  void add(server::connection partner, const std::optional<fingerprint>& theirs, bool must_wake) {
+    difference& known = partners_[partner];
+    known = {theirs, must_wake || known.must_wake};
   }
   void remove(server::connection partner) { partners_.erase(partner); }
 
@@ -39,6 +41,7 @@ class differences {
 
   struct difference {
     std::optional<fingerprint> theirs;
+    bool must_wake = false;
     std::uint64_t ends_with = unknown_write;  // the store's number of the write that completes the copy
   };
 

@@ -196,12 +196,13 @@ void partners::on(server::connection from, const listed& body, instant now) {
   at.overdue = instant::max();
   if (at.listed && at.dialled) with_.copies.on_list_end(at.prefix);
   if (!at.listed) at.next_page = body.page.back().name;
+  const bool must_wake = with_.expiries.is_after(with_.options.time());
   for (const stored_space& each : body.page) {
     if (each.name.starts_with(at.prefix))
       with_.moved.on_listed(each.name, at.dialled && at.prefix.empty() && with_.stats.copying);
     if (!shares(from, each.name)) continue;
     if (at.dialled) with_.copies.on_listed(at.prefix, each.name);
-    with_.table.compare(each.name, from, each.rests_with, now);
+    with_.table.compare(each.name, from, each.rests_with, must_wake, now);
   }
 }
 
@@ -214,7 +215,8 @@ void partners::on(server::connection from, relayed body, instant now) {
 
 // Each server has hashed the states at its own time, and both have just had the time for an audit.
 void partners::on(server::connection from, const rested& body, instant now) {
-  if (shares(from, body.space)) with_.table.compare(body.space, from, fingerprint{body.with.vector}, now);
+  if (shares(from, body.space))
+    with_.table.compare(body.space, from, fingerprint{body.with.vector}, false, now);
 }
 
 void partners::drop(server::connection which, instant now) {
@@ -247,7 +249,20 @@ void partners::pass_on(const registry_entries& added, instant now) {
   }
 }
 
+// The lists that this server has read with a fast clock did not show which entries it lacks.
+void partners::check_own_clock() {
+  const std::uint64_t wall = with_.options.time();
+  const bool went_back = std::exchange(wall_, wall) > wall + wall_clock::tolerance;
+  for (auto& [which, each] : all_) {
+    each.lists_again |= went_back && each.admitted && with_.expiries.is_after(wall);
+    if (!each.listed || !std::exchange(each.lists_again, false)) continue;
+    each.listed = false;
+    each.next_page = "";
+  }
+}
+
 void partners::tick(instant now) {
+  check_own_clock();
   for (auto& [which, each] : all_) {
     if (each.filter) each.filter->tick(now);
     if (each.expires <= now) refuse(which, refusal("it has expired", reason::expired));

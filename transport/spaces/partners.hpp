@@ -35,6 +35,7 @@ class partners {
     first_copies& copies;
     spaces::outages& outages;
     moved_spaces& moved;
+    const expiry_mark& expiries;
   };
 
   /// The next page is requested when fewer spaces than this wait to be compared.
@@ -93,6 +94,7 @@ class partners {
     instant stale_until{0};                   // see `notice_own_pause`
     std::optional<std::string> next_page{};   // to request
     bool listed = false;                      // its last page has arrived
+    bool lists_again = false;                 // after that page, since the clock has gone back
     instant overdue = instant::max();         // when its first page is
     std::optional<std::string> asked_page{};  // by it
     bool listing = false;                     // while this server reads that page
@@ -103,6 +105,7 @@ class partners {
 
   static void notice_own_pause(partner& at, instant now);
   void send_probe(server::connection to, partner& at, instant now);
+  void check_own_clock();
   bool is_only_link(const partner& at) const;
   bool may_request(server::connection which, const partner& at) const;
   instant answer_due(const partner& at) const;
@@ -113,6 +116,7 @@ class partners {
 
   const needs with_;
   const std::uint64_t process_ = with_.random();
+  std::uint64_t wall_ = 0;  // at the last tick
   std::map<server::connection, partner> all_;
   std::map<server::connection, std::uint64_t> processes_;  // their `caller_id`
 };

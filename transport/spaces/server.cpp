@@ -144,13 +144,14 @@ struct server::parts {
   post out{around, options.limits, stats};
   first_copies copies{options, disk, stats};
   moved_spaces moved{disk};
-  space_table table{{options, disk, around, out, stats, random, copies, moved}};
+  expiry_mark expiries{disk};
+  space_table table{{options, disk, around, out, stats, random, copies, moved, expiries}};
   spaces::registry registry;
   token_checks tokens{{options, disk, around, registry, outages}};
   spaces::channels channels{
       {options, disk, around, out, stats, table, registry, tokens, copies, outages, moved}};
   spaces::partners partners{
-      {options, disk, around, out, stats, table, registry, tokens, random, copies, outages, moved}};
+      {options, disk, around, out, stats, table, registry, tokens, random, copies, outages, moved, expiries}};
   std::map<connection, caller> callers;
   std::set<std::pair<instant, connection>> checks;
   bool stopping = false;

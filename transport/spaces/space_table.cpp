@@ -130,9 +130,9 @@ void space_table::remove_partner(server::connection partner, instant now) {
 }
 
 void space_table::compare(const std::string& name, server::connection partner,
-                          const std::optional<fingerprint>& theirs, instant now) {
+                          const std::optional<fingerprint>& theirs, bool must_wake, instant now) {
   entry& of = entry_for(name);
-  of.differences.add(partner, theirs);
+  of.differences.add(partner, theirs, must_wake);
   count_differences(of);
   advance(of, now);
 }
@@ -287,6 +287,7 @@ void space_table::unload(entry& of, bool whole) {
   if (!whole) of.known.rests_with.reset();
   if (of.known.rests_with)
     tickets_.put(of.name(), of.known.rests_with->vector, live->engine().take_tickets());
+  with_.expiries.raise(live->engine().expired_until());
   if (of.exists && of.known.rests_with && !had_content)
     of.last_write = with_.disk.write({.space = of.known, .urgent = stopping_});
   if (!whole) with_.disk.hurry();

@@ -10,6 +10,7 @@
 #include <string>
 
 #include "transport/spaces/differences.hpp"
+#include "transport/spaces/expiry_mark.hpp"
 #include "transport/spaces/first_copies.hpp"
 #include "transport/spaces/moved_spaces.hpp"
 #include "transport/spaces/space.hpp"
@@ -32,6 +33,7 @@ class space_table {
     std::mt19937_64& random;
     first_copies& copies;
     moved_spaces& moved;
+    expiry_mark& expiries;
   };
   /// A client that the table cannot serve. The caller has to close its channel.
   struct dismissal {
@@ -77,9 +79,9 @@ class space_table {
   /// Shares the spaces whose names begin with `prefix`.
   void add_partner(server::connection partner, const std::string& prefix, instant now);
   void remove_partner(server::connection partner, instant now);
-  /// Wakes a space unless it has the content that a partner has reported.
+  /// Wakes a space unless it has the content that a partner has reported. See `differences::add`.
   void compare(const std::string& name, server::connection partner, const std::optional<fingerprint>& theirs,
-               instant now);
+               bool must_wake, instant now);
   /// The number of spaces that have to copy what a partner has reported.
   std::size_t copying() const { return copying_; }
   /// True if the pinned space has all that this partner had.

@@ -389,6 +389,8 @@ class engine {
   /// Entries that expire before this time are left out of the hash. It rises in steps. Hashes can be compared
   /// if the nodes left out the same.
   deadline hash_from() const;
+  /// No entry with a later deadline, in milliseconds since the Unix epoch, has ended on this node.
+  std::uint64_t expired_until() const;
   /// The version vector of this node.
   const version_vector& versions() const;
   /// The objects on this node.

@@ -493,8 +493,11 @@ void comparison::finish(instant now) {
   run_.reset();
   with_.copies.finish_restores(now);
   if (done.kind == scope::all) before_copy_ = with_.versions, copied_at_ = now;
-  if (done.kind != scope::check && done.kind != scope::reverse)
-    with_.review.conclude({done.kind == scope::all, *done.first, *done.last, done.unlisted}, now);
+  if (done.kind != scope::check && done.kind != scope::reverse) {
+    const peer* const remote = with_.peers.find(done.peer);
+    const bool is_server = remote != nullptr && remote->attached == role::server;
+    with_.review.conclude({done.kind == scope::all, *done.first, *done.last, done.unlisted, is_server}, now);
+  }
   std::size_t wasted = 0;
   for (const auto& [key, found] : with_.questions.all_notes())
     wasted += with_.copies.refused(key) ? found.received : 0;

@@ -72,7 +72,10 @@ void gap_review::conclude(const result& done, instant now) {
     if (all && with_.gaps.of(key).batches.replicas() == 1)
       with_.gaps.await(key, 0, now);  // nothing else is left
     if (theirs.cause == gap_cause::inherited) with_.gaps.compared(key);
+    const bool had_doubt = with_.gaps.of(key).doubt.has_value();
     note_doubt(key, theirs, told, !fresh.empty(), now);
+    // A server would doubt again at each load, and two that lack the same entries would wake each other.
+    if (done.is_server && had_doubt && !with_.gaps.of(key).doubt) with_.copied.save_soon();
     with_.copied.repair_from_log(key, now);
   }
 }

@@ -39,6 +39,7 @@ class gap_review {
     const claims& first;             ///< before its first answer
     const claims& last;              ///< after the last one
     const causal_context& unlisted;  ///< see `chunk::unlisted`
+    bool is_server;                  ///< true if the peer is a sync server
   };
 
   /// Adopts the version vector that the peer had before its first answer, and opens and closes gaps.

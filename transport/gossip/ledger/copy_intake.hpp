@@ -39,6 +39,10 @@ class copy_intake {
                                  const snapshot_source* snapshot = nullptr);
   /// Gives an object the batches that it lacks, as far as the log has them.
   void repair_from_log(const object_key& key, instant now);
+  /// Asks for a checkpoint, although no copy has changed an object.
+  void save_soon() {
+    if (with_.recorder) with_.recorder->copied();
+  }
   /// Raises the version vector to `origins::merged`. All objects must contain these batches, or lack them
   /// according to their `gaps`.
   void join(instant now);

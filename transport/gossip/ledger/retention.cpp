@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <limits>
 #include <vector>
@@ -47,6 +48,12 @@ void retention::undo_expiries(const std::function<void()>& new_id, instant now) 
     if (with_.recorder) with_.recorder->copied();
   }
   if (!busy) with_.ttls.none_after(wall);
+}
+
+bool retention::misses_entries() const {
+  return with_.ttls.after(with_.identity.wall()) ||
+         std::ranges::any_of(with_.gaps.all(),
+                             [](const auto& each) { return each.second.doubt.has_value(); });
 }
 
 void retention::sweep_all(std::uint64_t agreed, instant now) {

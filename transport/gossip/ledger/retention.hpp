@@ -57,6 +57,8 @@ class retention {
   /// If the clock has gone back, lets peers send the entries again that have expired too early. Calls
   /// `new_id()` before, because the objects forget events, and this node would use their dots again.
   void undo_expiries(const std::function<void()>& new_id, instant now);
+  /// True from the moment at which the clock goes back until peers have sent these entries, or cannot.
+  bool misses_entries() const;
   /// Sweeps all open objects, and confirms their expiries. `agreed` is a time that most clocks have passed.
   void sweep_all(std::uint64_t agreed, instant now);
   /// True if the last of these calls had such a time, and the clock of this node was not ahead of it.

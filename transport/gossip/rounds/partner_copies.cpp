@@ -55,11 +55,11 @@ void partner_copies::check() {
 bool partner_copies::has_caught_up_with(const std::string& endpoint) const {
   const auto server = servers_.find(endpoint);
   const auto found = server != servers_.end() ? copies_.find(server->second) : copies_.end();
-  return found != copies_.end() && found->second.reached_once && !awaits_judge();
+  return found != copies_.end() && found->second.reached_once && !awaits_partner();
 }
 
 bool partner_copies::lags() const {
-  return awaits_judge() ||
+  return awaits_partner() ||
          std::ranges::any_of(copies_, [](const auto& each) { return !each.second.reached; });
 }
 

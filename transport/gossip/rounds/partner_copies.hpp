@@ -5,6 +5,7 @@
 #include <span>
 
 #include "transport/gossip/ledger/durability.hpp"
+#include "transport/gossip/ledger/retention.hpp"
 #include "transport/gossip/peers/standings.hpp"
 #include "transport/gossip/rounds/goals.hpp"
 #include "transport/gossip/rounds/rounds.hpp"
@@ -20,6 +21,7 @@ class partner_copies {
  public:
   struct needs {
     gossip::durability& durability;
+    const gossip::retention& retention;
     peer_table& peers;
     gossip::standings& standings;
     const gossip::goals& goals;
@@ -51,8 +53,11 @@ class partner_copies {
     bool reached_once = false;
   };
 
-  // See `dead_entries`.
-  bool awaits_judge() const { return !servers_.empty() && with_.durability.may_have_dead_entries(); }
+  // No version vector shows these faults. See `dead_entries`.
+  bool awaits_partner() const {
+    return !servers_.empty() &&
+           (with_.durability.may_have_dead_entries() || with_.retention.misses_entries());
+  }
   bool can_repair(const peer& remote) const;
 
   const needs with_;
