@@ -57,6 +57,21 @@ TEST_CASE("unsaved updates keep only their own object from a new node") {
   CHECK(all[3].objects().incomplete().empty());  // a gap would stay if that disk were lost
 }
 
+// A node makes no checkpoint while it compares, so its exports would not end.
+TEST_CASE("a node with a full disk leaves its peers time between the copies that they cannot finish") {
+  one_full all;
+  all.fill(false), all.cut({2});
+  all.write(2, map, 1), all.run_for(1s);
+  all.fill(true);
+  all.write(2, set, 2), all.run_for(10s);
+  all.heal();
+  all[2].leave(all.now());
+  all.run_for(10s);
+  const auto before = all[2].stats().offers;
+  all.run_for(1min);
+  CHECK(all[2].stats().offers - before < 20);
+}
+
 TEST_CASE("an erasure that only one peer has heard of spreads after its node is gone") {
   one_full all(1 << 20);
   all.write(0, map, 0);  // node 1 never opens it, so no audit finds a difference

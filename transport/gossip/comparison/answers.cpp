@@ -368,7 +368,7 @@ answers::~answers() = default;
 void answers::on_fetch(peer& from, fetch body, instant now) {
   check(body);
   // The peer's digests do not show its copy yet. It would take an offer that comes too late for an audit.
-  from.next_offer = now + with_.peers.wait_for(from);
+  from.next_offer = now + (with_.own.is_stalled() ? stalled_pause : with_.peers.wait_for(from));
   const auto begun = std::ranges::find(drafts_, from.id, &draft::asker);
   if (begun != drafts_.end()) {
     if (begun->made.number == body.number) return;
@@ -378,7 +378,6 @@ void answers::on_fetch(peer& from, fetch body, instant now) {
   with_.own.flush(now);  // the claims have to name the batch of an erasure that the answer shows
   // Parts from before do not fit the claims from now on, so running comparisons have to begin again.
   if (std::exchange(stalled_, with_.own.is_stalled()) != with_.own.is_stalled()) with_.unbatched.add();
-  if (stalled_) from.next_offer = now + stalled_pause;
   work_on(drafts_.emplace(drafts_.end(), with_, from.id, std::move(body), now), now);
 }
 

@@ -43,6 +43,11 @@ void comparison::offer_to(peer& to, instant now) {
   ++with_.stats.offers;
 }
 
+// No comparison with a stalled node may be able to finish, and a peer makes no checkpoint while it compares.
+void comparison::allow_offer(peer& to, instant now) const {
+  if (!with_.own.is_stalled()) to.next_offer = now;
+}
+
 // A node cannot relay the batches that its copy has skipped. Among many peers, others bring them within some
 // rounds. If its peers copied in their place, so would theirs, and in a busy cluster that never ends.
 bool comparison::others_relay(const peer& to, version_vector::entry has, instant now) const {

@@ -83,6 +83,8 @@ class comparison {
 
   /// Tells a peer to compare its objects with those of this node. Does nothing if it was told a moment ago.
   void offer_to(peer& to, instant now);
+  /// Ends the pause between two offers, unless the storage of this node is stalled.
+  void allow_offer(peer& to, instant now) const;
   /// True if a peer that `has` some batches of an origin needs no offer yet, although the log lacks the next.
   bool others_relay(const peer& to, version_vector::entry has, instant now) const;
   /// Lets the node that has missed an erasure compare all objects, if the check of a peer shows one.

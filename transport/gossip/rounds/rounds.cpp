@@ -329,7 +329,8 @@ void rounds::read_vector(peer& from, full_vector& body, instant now) {
   // A mere request counts what the peer is copying; see `send_vector`. So an offer for the rest is due at
   // once.
   const auto lacks = [this](const auto& each) { return each.sequence < with_.versions.at(each.origin); };
-  if (!has(body.wishes, wish::request) && std::ranges::any_of(theirs, lacks)) from.next_offer = now;
+  if (!has(body.wishes, wish::request) && std::ranges::any_of(theirs, lacks))
+    with_.comparison.allow_offer(from, now);
 }
 
 void rounds::on_vector(peer& from, full_vector body, instant now) {
