@@ -124,6 +124,16 @@ TEST_CASE_METHOD(with_list, "a new follower is ready only when its disk has the 
   CHECK(second.stored_items("list") == strings{"milk"});
 }
 
+TEST_CASE_METHOD(with_list, "a new follower whose status is clean needs no partner after a power failure") {
+  all.disk_time = GENERATE(2ms, 500ms);
+  server_machine& second = add_follower();
+  REQUIRE(all.run(1min,
+                  [&] { return second.core->stats().partners == 1 && second.core->stats().comparing == 0; }));
+  server.crash(), second.crash(), second.start();
+  CHECK(second.core->stats().ready);
+  CHECK(catches_up(all.add_device({.user = "bob"}, {second.name})));
+}
+
 TEST_CASE_METHOD(with_list, "nobody catches up with a damaged space") {
   damage();
   device& bob = all.add_device({"bob"});

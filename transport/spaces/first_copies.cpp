@@ -47,7 +47,7 @@ bool first_copies::is_unfinished(const stored_space& mark) {
 }
 
 void first_copies::write_mark(const std::string& prefix, bool unfinished) {
-  disk_.write({.space = {.name = copy_mark + prefix, .bytes = unfinished ? 1U : 0U}});
+  last_mark_ = disk_.write({.space = {.name = copy_mark + prefix, .bytes = unfinished ? 1U : 0U}});
 }
 
 void first_copies::on_listed(const std::string& prefix, const std::string& space) {

@@ -36,6 +36,9 @@ class first_copies {
 
   /// Takes the name of a space, or a pattern.
   bool lacks(std::string_view spaces) const;
+  /// False while a restart would begin a copy again that has ended, and would need the followed server for
+  /// it.
+  bool is_saved() const { return disk_.confirmed() >= last_mark_; }
 
  private:
   struct copy {
@@ -51,6 +54,7 @@ class first_copies {
   store& disk_;
   server_stats& stats_;
   std::map<std::string, copy> copies_;  // by their prefixes
+  std::uint64_t last_mark_ = 0;         // the store's number of its write
 };
 
 /// False if the store is known to lack a space.
