@@ -23,7 +23,9 @@ missed_receipts::missed_receipts(const object_table::entry& mine, const causal_c
     old = has_stamp_before(missed, expired);
     beside_old_writes = old && has_stamp_before(own, expired);
   };
-  const auto compare = [&](const causal_context& own) { judge(theirs.minus(own), own); };
+  const auto compare = [&](const causal_context& own) {
+    judge(theirs.minus(own).minus(mine.waiting.waiting_receipts()), own);
+  };
   if (!mine.state) {
     if (!mine.waiting.all().empty()) compare(mine.waiting.receipts());
   } else if (const object::turn state = mine.state->try_turn()) {

@@ -60,6 +60,9 @@ bool succession::has_earlier_events(const object_key& key, instant now) const {
 
 succession::fit succession::resume(const std::shared_ptr<object>& state, instant now) {
   if (!has_earlier_events(state->key(), now)) return fit::not_now;
+  // The number of the writer's last delta may be among the receipts that wait.
+  if (state->has_sums() && !with_.objects.at(state->key()).waiting.waiting_receipts().empty())
+    return fit::not_now;
   const std::vector<writer_trace>& traces = with_.pool.own()->traces;
   const std::uint64_t name = trace_name(*state);
   if (std::ranges::find(traces, name, &writer_trace::object) == traces.end()) return fit::yes;

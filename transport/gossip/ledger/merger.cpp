@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "transport/gossip/ledger/erased_entries.hpp"
 #include "transport/gossip/ledger/erasure.hpp"
 
 namespace hearsay::gossip {
@@ -42,8 +43,9 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
                                                     : merge_budget();
     locked->allow_repairs(how.repairs && !with_.identity.reads_only());
     static const auto& none = *new causal_context();  // the receipt waits with the rest
+    const causal_context erased = erased_entries(delta.decoded, *state, *locked, to->second.waiting);
     object_state::merged result = locked->merge(std::exchange(delta.decoded, {}), with_.identity.wall(),
-                                                budget, waits ? none : delta.receipt);
+                                                budget, waits ? none : delta.receipt, erased);
     if (how.unbatched && result.changed) with_.unbatched.add(state->key());
     if (!result.error.empty()) waits = failed(result.error);
     const bool changed = result.changed;
@@ -54,6 +56,13 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
   } catch (...) {
     return {failed(describe(std::current_exception()))};
   }
+}
+
+std::optional<refusal> merger::merge_waiting(object_table::row* to, set_aside_delta& delta, instant now,
+                                             const circumstances& how) {
+  const std::vector<set_aside_delta>& earlier = to->second.waiting.all();
+  if (delta.is_receipt() && !earlier.empty()) return refusal{earlier.back().reason, {}, earlier.back().retry};
+  return merge(to, delta.parts, now, how).waits;
 }
 
 void merger::prepare(whole_delta& delta, instant now) {
@@ -127,9 +136,9 @@ void merger::retry_waiting(object_table::row* of, instant now) {
     if (at == nullptr) return;  // a listener has erased the object
     const bool unbatched = each.reason != obstacle::busy || each.batch.counter == 0;
     const replica_id writer = each.reason == obstacle::busy ? each.batch.by : replica_id{};
-    auto refused = each.retry > now
+    auto refused = each.retry > now && !each.is_receipt()
                        ? refusal{each.reason, {}, each.retry}
-                       : merge(at, each.parts, now, {writer, unbatched, each.merged_before}).waits;
+                       : merge_waiting(at, each, now, {writer, unbatched, each.merged_before});
     if (refused) with_.postponed.postpone(key, std::move(each), std::move(*refused), now);
   }
 }

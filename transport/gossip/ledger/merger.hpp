@@ -59,6 +59,9 @@ class merger {
   /// Merges a delta, or returns why it has to wait.
   [[nodiscard]] outcome merge(object_table::row* to, delta_parts& delta, instant now,
                               const circumstances& how);
+  /// The same for a delta that was set aside. Only the earlier deltas that still wait may be in the table.
+  [[nodiscard]] std::optional<refusal> merge_waiting(object_table::row* to, set_aside_delta& delta,
+                                                     instant now, const circumstances& how);
   /// Decodes the new parts of a delta whose train is still arriving, if its object is open.
   void prepare(whole_delta& delta, instant now);
   /// Continues unfinished merges, and tries again to merge the deltas whose retry time has come.

@@ -128,19 +128,12 @@ void opener::attach(object_table::row* at, opening& steps, instant now) {
   with_.ttls.on_opened(std::exchange(slot.expired, {}));
   with_.objects.name_type(key.type, slot.state->type_name());
   with_.merger.after_merge(slot.state, *slot.state->private_turn(), steps.outcome(), now);
-  bool all_merged = true;
   std::vector<set_aside_delta> waiting = with_.objects.take_waiting(at);
   for (set_aside_delta& each : waiting) {
-    // A receipt without parts covers all deltas before it.
-    if (steps.has_merged(each) || (each.parts.encoded.empty() && !all_merged)) continue;
-    auto refused =
-        with_.merger
-            .merge(at, each.parts, now,
-                   {.merged_before = each.merged_before, .at_once = true, .repairs = may_repair(each)})
-            .waits;
-    all_merged &= !refused;
-    if (refused && !each.parts.encoded.empty())
-      with_.postponed.postpone(key, std::move(each), std::move(*refused), now);
+    if (steps.has_merged(each)) continue;
+    auto refused = with_.merger.merge_waiting(
+        at, each, now, {.merged_before = each.merged_before, .at_once = true, .repairs = may_repair(each)});
+    if (refused) with_.postponed.postpone(key, std::move(each), std::move(*refused), now);
   }
   steps.discard(std::move(waiting));
   with_.ttls.note(slot.state);

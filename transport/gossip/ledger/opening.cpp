@@ -27,7 +27,11 @@ void opening::work() {
 
 void opening::merge(copied_delta& delta) {
   // A receipt without parts covers all deltas before it.
-  if (delta.failed || (delta.parts.encoded.empty() && !all_merged_)) return void(all_merged_ = false);
+  if (delta.failed || receipts_wait_ || (delta.parts.encoded.empty() && !all_merged_)) {
+    // Only the opener can tell which entries of later deltas have been erased; see `erased_entries`.
+    receipts_wait_ |= delta.is_copy && !delta.parts.receipt.empty();
+    return void(all_merged_ = false);
+  }
   // Only a `fork` can have the lock. Waiting for it would give the locks of this thread an order with this
   // one, and ThreadSanitizer would report programs that use another.
   object::turn locked;
@@ -76,7 +80,7 @@ bool opening::copy(const set_aside_deltas& from, const options& limits, std::uin
   size = 0;
   for (const set_aside_delta* const each : next) {
     if (copied_.empty() || copied_.back().whole)
-      copied_.push_back({each->number, each->merged_before, may_repair(*each)});
+      copied_.push_back({each->number, each->merged_before, may_repair(*each), each->batch == dot()});
     delta_parts& to = copied_.back().parts;
     for (; to.encoded.size() < each->parts.encoded.size(); size += to.encoded.back().size()) {
       if (size > step) return true;

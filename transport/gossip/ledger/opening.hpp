@@ -62,6 +62,7 @@ class opening {
     std::uint64_t number = 0;  // see `set_aside_delta`
     bool merged_before = false;
     bool repairs = false;
+    bool is_copy = false;
     delta_parts parts{};
     bool whole = false;  // it has all its parts
     bool failed = false;
@@ -77,6 +78,7 @@ class opening {
   std::unordered_set<std::uint64_t> taken_, merged_;  // the numbers of deltas
   std::size_t copied_bytes_ = 0;                      // of deltas that are not from a checkpoint
   bool all_merged_ = true;
+  bool receipts_wait_ = false;  // those of a copy
   object_state::merged outcome_;
   std::vector<set_aside_delta> discarded_;
   std::shared_ptr<gossip::object> erased_;  // the object before `restart`

@@ -11,7 +11,10 @@ bool postponed_deltas::postpone(const object_key& key, set_aside_delta delta, re
                                 bool limited) {
   const auto to = with_.objects.locate(key);
   if (to == nullptr) return true;  // a listener has erased the object
-  if (why.rest) delta.parts.encoded = std::move(*why.rest);
+  if (why.rest) delta.parts.encoded = *std::exchange(why.rest, std::nullopt);
+  if (why.reason == obstacle::future && delta.batch == dot() &&
+      delta.parts.encoded.size() + (delta.parts.receipt.empty() ? 0 : 1) > 1)
+    return keep_early_copy(to, std::move(delta.parts), why, now, limited);
   if (why.reason != obstacle::busy) delta.parts.decoded.clear();
   delta.reason = why.reason;
   delta.retry = why.retry;
@@ -19,6 +22,17 @@ bool postponed_deltas::postpone(const object_key& key, set_aside_delta delta, re
   if (limited && with_.objects.set_aside_bytes() + delta.memory() > most) return false;
   set_aside(to, std::move(delta), why.text, now);
   return true;
+}
+
+// Each copy can bring the same parts again, so they wait one by one, and only the new ones take room.
+bool postponed_deltas::keep_early_copy(object_table::row* to, delta_parts parts, const refusal& why,
+                                       instant now, bool limited) {
+  to->second.waiting.remove_known(parts);
+  const auto keep = [&](delta_parts some) {
+    return postpone(to->first, {std::move(some), {}}, why, now, limited);
+  };
+  return std::ranges::all_of(parts.encoded, [&](bytes& each) { return keep({{std::move(each)}}); }) &&
+         (parts.receipt.empty() || keep({{}, {}, std::move(parts.receipt)}));
 }
 
 // Two nodes that have not opened an object send each other all its deltas in each comparison.
@@ -42,7 +56,7 @@ bool postponed_deltas::keep_snapshot(object_table::row* to, delta_parts parts, c
   bool keeps_batches = false;
   for (const set_aside_delta& each : to->second.waiting.all()) {
     if (!from.contains(each)) {
-      keeps_batches |= each.batch == dot() && !each.parts.encoded.empty() && !snapshot.parts.receipt.empty();
+      keeps_batches |= each.batch == dot() && !each.is_receipt() && !snapshot.parts.receipt.empty();
     } else if (!keeps_batches || each.batch == dot()) {
       replaced.insert(each.number);
       freed += each.memory();

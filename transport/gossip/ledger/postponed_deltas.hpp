@@ -77,6 +77,9 @@ class postponed_deltas {
   bool waits_for_time(bool reserved) const;
 
  private:
+  bool keep_early_copy(object_table::row* to, delta_parts parts, const refusal& why, instant now,
+                       bool limited);
+
   const needs with_;
   std::map<object_key, instant> retries_;  // when to try the deltas of an object again
   instant retry_at_ = instant::max();      // the earliest of them

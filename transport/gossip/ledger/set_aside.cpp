@@ -28,9 +28,12 @@ bool set_aside_deltas::contains(const bytes& part) const {
 
 bool set_aside_deltas::add(set_aside_delta delta) {
   const std::vector<bytes>& parts = delta.parts.encoded;
-  // A receipt without parts must stay behind the deltas that it covers.
-  if (!parts.empty() && std::ranges::all_of(parts, [this](const bytes& each) { return contains(each); }))
+  if (delta.is_receipt()) {
+    delta.parts.receipt.for_each_interval(
+        [this](replica_id by, interval dots) { waiting_receipts_.insert(by, dots); });
+  } else if (std::ranges::all_of(parts, [this](const bytes& each) { return contains(each); })) {
     return false;
+  }
   const set_aside_delta& added = deltas_.emplace_back(std::move(delta));
   bytes_ += added.memory();
   for (std::size_t index = 0; const bytes& each : added.parts.encoded)
@@ -40,7 +43,12 @@ bool set_aside_deltas::add(set_aside_delta delta) {
 
 void set_aside_deltas::remove_known(delta_parts& copy) const {
   std::erase_if(copy.encoded, [this](const bytes& each) { return contains(each); });
-  copy.receipt = copy.receipt.minus(receipts());
+  if (!copy.receipt.empty()) copy.receipt = copy.receipt.minus(receipts());
+}
+
+bool set_aside_deltas::are_all_early() const {
+  return std::ranges::all_of(deltas_,
+                             [](const set_aside_delta& each) { return each.reason == obstacle::future; });
 }
 
 causal_context set_aside_deltas::receipts() const {

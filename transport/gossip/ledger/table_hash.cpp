@@ -16,10 +16,9 @@ namespace {
 
 // Deltas from the future do not prevent a hash, or one wrong clock would stop all audits while it is ahead.
 bool can_hash(const object_table& objects) {
-  const auto early = [](const set_aside_delta& each) { return each.reason == obstacle::future; };
   return !objects.incomplete().contains(gaps::unlisted()) &&
          std::ranges::all_of(objects.by_size(), [&](const auto& each) {
-           return std::ranges::all_of(objects.at(each.second).waiting.all(), early);
+           return objects.at(each.second).waiting.are_all_early();
          });
 }
 

@@ -71,8 +71,9 @@ bool object_state::update_itself(hearsay::detail::function_ref<void(any_value&)>
 }
 
 object_state::merged object_state::merge(decoded_parts parts, std::uint64_t wall, std::size_t budget,
-                                         const causal_context& receipt) {
+                                         const causal_context& receipt, const causal_context& erased) {
   copy_noted();  // now, because a reader may merge the parts, at the same time as a flush
+  if (!erased.empty()) arriving_.push_back({.part = nullptr, .receipt = erased});
   if (parts.empty() && !receipt.empty()) parts.emplace_back();
   for (auto& each : parts)
     arriving_.push_back(

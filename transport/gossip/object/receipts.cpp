@@ -13,8 +13,6 @@ constexpr std::uint64_t last_number = std::numeric_limits<std::uint64_t>::max();
 
 replica_id numbers_of(replica_id writer) { return {~writer.value}; }
 
-dot event_of(stamp written) { return {written.by, std::max<std::uint64_t>(written.time.value, 1)}; }
-
 // A later stamp that still loses to every later write, because only its id is higher.
 stamp raised(stamp written, std::uint64_t by) {
   written.by.value += by;
@@ -23,6 +21,8 @@ stamp raised(stamp written, std::uint64_t by) {
 }
 
 }  // namespace
+
+dot receipts::event_of(stamp written) { return {written.by, std::max<std::uint64_t>(written.time.value, 1)}; }
 
 void receipts::add(const causal_context& more) {
   constexpr std::size_t few = 4;  // `merge` copies the entries of all writers

@@ -39,7 +39,8 @@ std::vector<diagnosis> health_of(const reported_parts& node, const membership::m
     const auto& waiting = entry.waiting.all();
     if (const auto first = std::ranges::find_if(waiting, stuck); first != waiting.end()) {
       tell(problem_kind::updates_set_aside, subject::object, key.name,
-           fmt::format("{} updates are set aside, the first one because {}", waiting.size(),
+           fmt::format("{} updates are set aside, the first one because {}",
+                       std::ranges::count(waiting, false, &set_aside_delta::is_receipt),
                        to_string(first->reason)));
     }
   }

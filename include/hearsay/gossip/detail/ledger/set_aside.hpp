@@ -54,6 +54,8 @@ struct set_aside_delta {
 
   /// The memory that it takes, as far as that counts against `options::set_aside_bytes`. O(parts).
   std::size_t memory() const;
+  /// True for a receipt without parts. It covers all deltas before it, and so has to wait for them.
+  bool is_receipt() const { return parts.encoded.empty(); }
   /// True if this delta came in a batch whose origin is still in the version vector.
   bool is_named_in(const version_vector& versions) const {
     return batch != dot() && versions.at(batch.by) != 0;
@@ -82,6 +84,10 @@ class set_aside_deltas {
   void remove_known(delta_parts& copy) const;
   /// The receipts of all deltas. O(deltas).
   causal_context receipts() const;
+  /// Those of the deltas without parts. O(1).
+  const causal_context& waiting_receipts() const { return waiting_receipts_; }
+  /// True if nothing but their time keeps the deltas waiting. O(deltas).
+  bool are_all_early() const;
   /// Notes that a peer has merged the deltas up to this `set_aside_delta::number`.
   void set_holder(replica_id peer, std::uint64_t number);
   /// All deltas in the order in which they were added.
@@ -97,6 +103,7 @@ class set_aside_deltas {
   std::vector<set_aside_delta> deltas_;
   // By the keyed hash of a part: the index of its delta, and its index there.
   std::unordered_map<std::uint64_t, std::pair<std::size_t, std::size_t>> places_;
+  causal_context waiting_receipts_;
   std::size_t bytes_ = 0;
 };
 

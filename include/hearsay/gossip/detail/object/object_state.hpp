@@ -59,13 +59,17 @@ class object_state {
   /// program nor a listener sees the state before all are merged: a thread of the program that locks the
   /// object earlier merges the rest itself. After the last part, the entries end whose deadline has passed at
   /// `wall`, and the object adds the `receipt`. The program never sees such an entry, or an expired token
-  /// would be valid again after each restart.
+  /// would be valid again after each restart. The stamps in `erased` count as receipts before the first part.
   merged merge(decoded_parts parts, std::uint64_t wall, std::size_t budget = all_at_once,
-               const causal_context& receipt = {});
+               const causal_context& receipt = {}, const causal_context& erased = {});
   /// Says whether the next merges may answer with repairs, if `options::repair_merges` is on.
   void allow_repairs(bool allowed);
   /// All receipts of the object; see `gossip::receipts`.
   const causal_context& all_receipts() { return receipts_.all(); }
+  /// See `any_value::restamped`.
+  value_ptr restamped(const any_value& delta, hearsay::detail::restamp_rule rule) const {
+    return state_.restamped(delta, rule);
+  }
   /// True if merging the delta would change nothing. O(state).
   bool knows(const any_value& delta) const;
   /// The size of the state in memory. O(state).

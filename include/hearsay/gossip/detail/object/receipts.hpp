@@ -40,6 +40,9 @@ class receipts {
   /// each such entry, which a program that has set `options::keep_removals` does not need to spend.
   bool keeps_losers = true;
 
+  /// The dot that stands for a stamp in a receipt.
+  static dot event_of(stamp written);
+
   /// Adds receipts, and the stamps of the entries that have lost since the last call.
   void add(const causal_context& more = {});
   /// All receipts, including those for updates of this node that wait for a flush.

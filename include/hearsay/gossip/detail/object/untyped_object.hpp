@@ -98,6 +98,8 @@ class object : protected object_state {
   bool has_ttls() const { return has_ttls_; }
   /// See `holds_rights`.
   bool has_rights() const { return state_.type().rights; }
+  /// True if its receipts number the deltas of each writer; see `receipts`.
+  bool has_sums() const { return state_.type().sums; }
 
   /// The ids under which this node writes to the object.
   gossip::authors& authors() { return authors_; }
