@@ -87,6 +87,11 @@ TEST_CASE("the golden messages", "[golden]") {
   gossip::chunk page{.pieces = {{.object = visits, .receipts = {{lacks, {b, 1}}}}}};
   page.check = checksum(page);
   is_message(file, "chunk with receipts", page);
+  is_message(file, "fetch of early deltas",
+             gossip::fetch{.questions = {{.object = visits, .early = 300}}, .early = true});
+  gossip::chunk early{.pieces = {{.object = visits, .parts = {delta}, .early = 301}}};
+  early.check = checksum(early);
+  is_message(file, "chunk with early deltas", early);
   is_message(file, "ahead", gossip::ahead{3'600'000});
   is_message(file, "presence", gossip::presence{{{300, b, 5, delta}, {300, a, 6, std::nullopt}}});
   is_message(file, "ping", membership::ping{.number = 300, .doubted = {65536}, .endpoint = "x"});

@@ -26,12 +26,13 @@ fold_policy::life fold_policy::life_of(replica_id origin, const history& seen) c
 }
 
 // A fold would hide which of its batches an object lacks, so that two incomplete nodes could not repair each
-// other.
+// other. A delta that waits for its time is no such lack, since a copy includes it.
 causal_context fold_policy::unsettled() const {
   causal_context all;
   for (const auto& [key, lacks] : with_.objects.incomplete()) all.merge(lacks.batches);
   for (const auto& [size, key] : with_.objects.by_size()) {
-    if (with_.objects.at(key).state) all.merge(with_.objects.missing(key));
+    const object_table::entry& slot = with_.objects.at(key);
+    if (slot.state && !slot.waiting.are_all_early()) all.merge(with_.objects.missing(key));
   }
   return all;
 }

@@ -368,6 +368,8 @@ struct question {
   std::vector<std::uint64_t> sums{};  ///< of the pieces
   /// In the first question about an object, and in those for further pages. Appended to the fetch.
   std::optional<receipts_request> receipts{};
+  /// The last `piece::early` of this object. Appended to the fetch.
+  std::optional<std::uint64_t> early{};
 
   /// For cereal.
   template <class Archive>
@@ -394,14 +396,17 @@ struct fetch {
   /// In a check: 1 more than `claims::strays` in the last comparison with the reader. The reader has no hash
   /// of an object that it has not opened, so it leaves the object out if that has been calm since.
   std::uint64_t checked = 0;
+  bool early = false;  ///< asks for the deltas that wait for their time at the reader, too
 
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(number, claims, questions, others, time, demand);
     appended_column requests(questions, &question::receipts);
-    appended(archive, strays, receipts, checked, requests.values);
+    appended_column numbers(questions, &question::early);
+    appended(archive, strays, receipts, checked, requests.values, early, numbers.values);
     requests.store(archive);
+    numbers.store(archive);
   }
 };
 
@@ -441,8 +446,11 @@ struct piece {
   std::vector<std::uint32_t> unequal{};  ///< the pieces in the question that differ in too much
   causal_context lacks{};                ///< the batches that the sender lacks of the object
   std::vector<departure> departed{};     ///< empty, except from version 0.2
-  /// Unless this is the only page, the piece says nothing else. Appended to the chunk.
+  /// Unless this is the only page, the piece has nothing of the state. Appended to the chunk.
   std::optional<receipts_page> receipts{};
+  /// Set if `parts` begin with deltas that wait for their time, which they can with any extent: the
+  /// `set_aside_delta::number` of the last one. Appended to the chunk.
+  std::optional<std::uint64_t> early{};
 
   /// For cereal.
   template <class Archive>
@@ -473,8 +481,10 @@ struct chunk {
   void serialize(Archive& archive) {
     archive(check, number, answers, claims, pieces, until);
     appended_column pages(pieces, &piece::receipts);
-    appended(archive, calm, pages.values, unlisted);
+    appended_column numbers(pieces, &piece::early);
+    appended(archive, calm, pages.values, unlisted, numbers.values);
     pages.store(archive);
+    numbers.store(archive);
   }
 };
 

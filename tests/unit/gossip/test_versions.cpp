@@ -34,17 +34,18 @@ std::size_t left_out(const wire::frame& frame) {
     return wire::decode<gossip::offer>(frame.body).turn ? 3 : 4;
   if (frame.kind == static_cast<std::uint8_t>(kind::chunk)) {
     const auto body = wire::decode<gossip::chunk>(frame.body);
-    return any_has_receipts(body.pieces) ? 1 : body.calm != 0 ? 2 : 3;
+    return any_has_receipts(body.pieces) ? 2 : body.calm != 0 ? 3 : 4;
   }
   if (frame.kind == static_cast<std::uint8_t>(kind::confirmation))
     return wire::decode<gossip::confirmation>(frame.body).erasures.empty() ? 1 : 0;
   if (frame.kind != static_cast<std::uint8_t>(kind::fetch)) return 0;
   const auto body = wire::decode<gossip::fetch>(frame.body);
-  return any_has_receipts(body.questions) ? 0
-         : body.checked != 0              ? 1
-         : body.receipts                  ? 2
-         : body.strays != 0               ? 3
-                                          : 4;
+  return body.early                         ? 1
+         : any_has_receipts(body.questions) ? 2
+         : body.checked != 0                ? 3
+         : body.receipts                    ? 4
+         : body.strays != 0                 ? 5
+                                            : 6;
 }
 
 /// The same frame from a later version, which has appended fields to the body.

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "transport/gossip/comparison/early_page.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -93,10 +94,12 @@ class answers::finding {
   /// `wall` is the asker's clock. It can receive no part that is larger than `largest`. Entries that have
   /// ended after the time `trusted` stay hidden even from an asker with the same wrong clock. So do all that
   /// are unconfirmed, if the node `is_unsure` of the time.
-  finding(question asked, std::uint64_t wall, std::uint64_t trusted, bool is_unsure, std::size_t room,
-          std::size_t most, std::size_t largest)
+  finding(question asked, bool with_early, std::uint64_t wall, std::uint64_t trusted, bool is_unsure,
+          std::size_t room, std::size_t most, std::size_t largest)
       : asked_(std::move(asked)),
         made_{.object = asked_.object},
+        early_(asked_.early.value_or(0)),
+        wants_early_(with_early),
         wall_(wall),
         ended_(std::min(wall, trusted)),
         shown_(is_unsure ? 0 : ended_),
@@ -123,12 +126,16 @@ class answers::finding {
       for (const expiry_note& each : mine->expired) note_ended(each.until);
       return (asked_.receipts && add_receipts(mine->waiting.receipts())) || add_waiting(mine->waiting.all());
     }
+    // Before the state, which has each of these deltas whose time comes meanwhile.
+    if (std::exchange(wants_early_, false) && !early_.fill(mine->waiting, room_, largest_))
+      return without_parts(piece::extent::none);
     const std::shared_ptr<object> type = mine->state;
     // With the flush, all that a part shows is in a batch, for which the asker can wait. Nodes of version 0.2
     // would ignore a list of the objects with unflushed updates.
     const object::turn state = with.own.sealed_turn(type, now);
     if (!state || with.own.is_stalled(key())) return interrupted();
-    if (add_receipts(state->all_receipts())) return true;
+    if (asked_.receipts && add_receipts(early_.with_receipts(state->all_receipts(), mine->waiting)))
+      return true;
     note_ended(state->expired_until());
     const cutoffs expired = with.retention.expired(wall_);
     if (asked_.tells == question::about::sum) return add_unequal(*type, *state, expired);
@@ -138,11 +145,12 @@ class answers::finding {
 
   /// The result of all steps. Nothing if there is nothing to say.
   std::optional<piece> take(const object_table& objects) {
-    made_.lacks = gaps::encode(objects.missing(key()), ended_early_);
+    made_.lacks = gaps::encode(objects.missing(key(), early_.given()), ended_early_);
+    early_.move_to(made_);
     const object_table::entry* const mine = objects.find(key());
     const bool erased = mine && key().type == 0;
     if (!erased && made_.has == piece::extent::some && made_.next.end && made_.parts.empty() &&
-        made_.unequal.empty() && made_.lacks.empty() && !made_.receipts)
+        made_.unequal.empty() && made_.lacks.empty() && !made_.receipts && !made_.early)
       return std::nullopt;
     if (erased && !mine->erasure.empty()) made_.parts = {mine->erasure};
     made_.type_name = objects.type_name(key().type);
@@ -248,6 +256,8 @@ class answers::finding {
   state_hash hash_;
   question asked_;
   piece made_;
+  early_page early_;
+  bool wants_early_;
   std::uint64_t wall_;
   std::uint64_t ended_;  // the asker does not miss the entries that have ended until this time
   std::uint64_t shown_;  // and may learn of those until this one
@@ -289,7 +299,7 @@ class answers::draft {
       // A client takes the time of its server in any case.
       const bool is_unsure =
           !with_.retention.is_clock_confirmed() && !role_rules(with_.options).has_only_attached_peers;
-      current_.emplace(std::move(*next), asked_.time, trusted_, is_unsure, room_,
+      current_.emplace(std::move(*next), asked_.early, asked_.time, trusted_, is_unsure, room_,
                        with_.options.wire.frame_bytes / 4, largest_part());
     }
     try {

@@ -327,6 +327,12 @@ void comparison::ask(instant now) {
   body.number = ++questions_ + static_cast<std::uint32_t>(with_.identity.id().value);
   body.receipts = body.others.has_value();
   if (my.kind == scope::check || my.kind == scope::reverse) body.checked = to->strays + 1;
+  // A node that neither lags nor has a gap has got the early deltas already.
+  body.early = my.lagging || (body.checked == 0 && !with_.gaps.all().empty());
+  for (question& each : body.questions) {
+    const auto known = with_.questions.all_notes().find(each.object);
+    each.early = known != with_.questions.all_notes().end() ? known->second.early : std::nullopt;
+  }
   if (body.claims && my.first) body.strays = my.first->strays + 1;
   my.asked = std::move(body);
   enter(phase::awaiting);
@@ -398,7 +404,9 @@ void comparison::on_chunk(peer& from, chunk body, instant now) {
   }
   for (; found != body.pieces.end(); ++found) take(*found, nullptr, from.id, now);
   with_.questions.advance_others(asked, body.until);
-  const auto busy = [](const piece& each) { return each.has == piece::extent::none && !each.receipts; };
+  const auto busy = [](const piece& each) {
+    return each.has == piece::extent::none && !each.receipts && !each.early;
+  };
   if (body.pieces.empty() || !std::ranges::all_of(body.pieces, busy)) proceed(now);
 }
 
@@ -432,11 +440,7 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
   with_.objects.name_type(found.object.type, found.type_name);
   questions::notes& known = with_.questions.notes_on(found.object);
   known.lacks.merge(found.lacks);
-  const question first{.object = found.object, .receipts = receipts_request()};
-  if (take_receipts(found, asked ? *asked : first)) return;
-  if (found.has != piece::extent::none) known.busy_since = instant::max();
-  if (found.has == piece::extent::none && with_.questions.skip_if_stuck(found.object, now)) return;
-  known.from_state = found.open;
+  if (found.early) known.early = found.early;
   if (const object_key here = in_current_era(with_.objects, found.object);
       !found.parts.empty() && with_.opener.list(here, now) != here)
     with_.copies.refuse(found.object, gap_cause::too_many_objects);
@@ -447,6 +451,14 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
     with_.copies.refuse(found.object, gap_cause::no_room);
   for (const bytes& part : found.parts) known.received += part.size();
   with_.copies.add(found.object, std::move(found.parts), asked && asked->tells == question::about::events);
+  const question first{.object = found.object, .receipts = receipts_request()};
+  if (take_receipts(found, asked ? *asked : first)) return;
+  if (found.has != piece::extent::none || found.early) {
+    known.busy_since = instant::max();
+  } else if (with_.questions.skip_if_stuck(found.object, now)) {
+    return;
+  }
+  known.from_state = found.open;
   if (with_.copies.refused(found.object)) return with_.questions.drop(found.object);
   advance(asked ? *asked : first, &found);
 }
@@ -468,7 +480,7 @@ bool comparison::is_snapshot(const object_key& key) const {
          lacks.intersection(gaps::encode(version_vector::batches(run_->first->vector), true)).empty();
 }
 
-// Takes a page of receipts. Returns true if the piece says nothing else.
+// Takes a page of receipts. Returns true if the piece has nothing of the state.
 bool comparison::take_receipts(const piece& found, const question& asked) {
   if (!asked.receipts || !found.receipts) return false;
   const auto& [receipts, next] = *found.receipts;

@@ -253,7 +253,7 @@ void questions::advance_others(const fetch& asked, const std::optional<object_ke
 
 void questions::begin_pass() {
   for (auto& [key, each] : about_)
-    each.lacks = {}, each.busy_since = instant::max(), each.has_receipts = false;
+    each.lacks = {}, each.busy_since = instant::max(), each.has_receipts = false, each.early = {};
 }
 
 void questions::clear() {

@@ -37,15 +37,16 @@ class questions {
 
   // What this node has learned about an object, apart from its parts.
   struct notes {
-    causal_context lacks{};               // what the peer lacks; see `gaps::encode`
-    bool from_state = false;              // the peer has opened the object
-    std::size_t received = 0;             // bytes of parts
-    std::vector<strips> unasked{};        // halves of questions whose answers were too large
-    unsigned splits = 0;                  // of such questions
-    instant busy_since = instant::max();  // at this node or at the peer
-    bool has_receipts = false;            // all pages have arrived in this pass
-    bool needs_all = false;               // see `copies::mark_whole`
-    causal_context covered{};             // events whose sums this node does not ask about
+    causal_context lacks{};                // what the peer lacks; see `gaps::encode`
+    bool from_state = false;               // the peer has opened the object
+    std::size_t received = 0;              // bytes of parts
+    std::vector<strips> unasked{};         // halves of questions whose answers were too large
+    unsigned splits = 0;                   // of such questions
+    instant busy_since = instant::max();   // at this node or at the peer
+    bool has_receipts = false;             // all pages have arrived in this pass
+    std::optional<std::uint64_t> early{};  // the last `piece::early` in this pass
+    bool needs_all = false;                // see `copies::mark_whole`
+    causal_context covered{};              // events whose sums this node does not ask about
   };
   // A question while this node adds what it has of the object, in steps.
   struct survey {

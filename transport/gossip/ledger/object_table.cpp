@@ -129,7 +129,7 @@ bool object_table::is_current(const object_key& key) const {
   return slot != nullptr && slot->waiting.all().empty() && !gaps_.all().contains(key);
 }
 
-causal_context object_table::missing(const object_key& key) const {
+causal_context object_table::missing(const object_key& key, std::uint64_t given) const {
   const entry* const slot = find(key);
   // What an object of a later era lacks is in the gap of the one that waits for its erasure.
   if (const object_key here{key.name, key.type, era(key.name)};
@@ -139,6 +139,7 @@ causal_context object_table::missing(const object_key& key) const {
   causal_context all = gaps::encode(lacks.batches, lacks.doubt.has_value());
   if (slot != nullptr && slot->state) {
     for (const set_aside_delta& each : slot->waiting.all()) {
+      if (each.number <= given || each.is_receipt()) continue;
       if (each.is_named_in(versions_)) {
         all.insert(each.batch);
       } else if (each.batch.counter == 0) {

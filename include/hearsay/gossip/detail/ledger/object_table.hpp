@@ -139,7 +139,8 @@ class object_table {
   bool is_current(const object_key& key) const;
 
   /// The batches that a peer lacks after it has copied this object from here; see `gaps::encode`.
-  causal_context missing(const object_key& key) const;
+  /// The copy includes the deltas up to the `set_aside_delta::number` that is `given`.
+  causal_context missing(const object_key& key, std::uint64_t given = 0) const;
 
   /// Notes the name of the type with this tag.
   void name_type(std::uint32_t tag, std::string name) {
