@@ -99,6 +99,7 @@ class cluster : public deployment {
   void restore_beside_paused_members();
   void erase_with_wrong_clock(const std::function<void()>& meanwhile);
   void run_with_fast_clock();
+  void copy_beside_early_write();
   process& start_user(process& at);
 
   const subject ballast_{"", "ballast", make_workload("map")};

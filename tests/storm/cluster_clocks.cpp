@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A machine whose clock is so far ahead that it ends entries with a TTL which the others still have.
+// Machines whose clocks are off by minutes, so that entries with a TTL end early, and writes have to wait.
 #include <fmt/format.h>
 
 #include "tests/storm/cluster.hpp"
@@ -54,6 +54,56 @@ void cluster::run_with_fast_clock() {
   if (has_job) kill(beside), network.clock_of(beside.number).offset = 0;
   set_clock(-error);
   run(error + 2min);  // until its stamps are in the past
+  settle();
+}
+
+// A new member copies a map in which one write is ahead of its clock, and one key was erased a day ago. Its
+// source goes down, and a member returns that has missed both changes.
+void cluster::copy_beside_early_write() {
+  process &source = processes.front(), &copier = processes.at(1), &away = processes.at(2);
+  if (options_.log_bytes > 40'000 || !source.opens || !copier.opens || !away.opens) return;
+  const duration error = 20min + draw.up_to(10min);
+  const bool is_slow = draw.one_in(2);
+  const auto set = [&](process& at, const char* key, const json& value) {
+    open(at, ballast_).apply({{"do", "set"}, {"key", key}, {"value", value}}, now());
+  };
+  const auto price = [&](process& at) { return open(at, ballast_).value().value("price", ""); };
+  set(source, "sold", ""), set(source, "price", "old");
+  settle();
+  for (process& each : processes) {
+    if (&each == &away || !each.lasting) kill(each);
+  }
+  set(source, "sold", nullptr);
+  run(1min);
+  network.sleep_for(30h);
+  std::int64_t& clock = network.clock_of(copier.number).offset;
+  const std::int64_t right = clock;
+  if (!is_slow) clock += error / 1ms;
+  run(3min);
+  set(copier, "price", "new");
+  require(sync(copier, 2, 1min).has_value(), "a write beside a wrong clock gets no copy");
+  for (const std::size_t bytes : {options_.log_bytes, options_.log_bytes, std::size_t{0}})
+    add_ballast(source, bytes), run(2s);
+
+  note(copier.name, is_slow ? "copies with a slow clock" : "copies an early write");
+  replace(copier);
+  clock = is_slow ? right - error / 1ms : right;
+  start(copier);
+  if (draw.one_in(2)) open(copier, ballast_);
+  run(3min);
+  kill(source);
+  if (draw.one_in(2)) start(copier);
+  open(copier, ballast_);
+  start(away);
+  open(away, ballast_);
+  run(2min);
+  for (process* const each : {&copier, &away})
+    require(!open(*each, ballast_).value().contains("sold"), each->name + " shows an erased key again");
+  require(price(away) == (is_slow ? "new" : "old"), "a value goes before the write that has replaced it");
+  clock = right;
+  run(error);
+  for (process* const each : {&copier, &away})
+    require(price(*each) == "new", each->name + " lacks a confirmed write that had to wait");
   settle();
 }
 

@@ -192,6 +192,24 @@ void spaces::damage() {
   settle();
 }
 
+void spaces::end_log(process& user) {
+  for (int left = 20; left > 0; --left) {
+    handle(*user.node, kind::map, "ballast", now())
+        .apply({{"do", "set"}, {"key", ""}, {"value", std::string(2'000, '.')}}, now());
+    run(100ms);
+  }
+  sync(user, 2);
+  for (process& each : processes) kill(each);
+}
+
+void spaces::await_clean_status(server& of) {
+  const auto is_clean = [&] {
+    const hearsay::spaces::server_stats status = of.machine.core->stats();
+    return status.partners == 1 && status.comparing == 0;
+  };
+  require(run(10min, is_clean), "the status of " + of.machine.name + " never gets clean");
+}
+
 void spaces::return_after_a_day(const std::function<void()>& meanwhile) {
   server &first = servers.front(), &second = servers.at(1);
   stop(second);
@@ -201,69 +219,20 @@ void spaces::return_after_a_day(const std::function<void()>& meanwhile) {
   start(user);
   run(30s, [&] { return user.node->caught_up(); });
   for (subject* each : subjects_of(user.space)) edit(user, *each), edit(user, *each);
-  // The server makes a checkpoint, so the edits leave its log.
-  for (int left = 20; left > 0; --left) {
-    handle(*user.node, kind::map, "ballast", now())
-        .apply({{"do", "set"}, {"key", ""}, {"value", std::string(2'000, '.')}}, now());
-    run(100ms);
-  }
-  sync(user, 2);
-  for (process& each : processes) kill(each);
+  end_log(user);
   run(30h);
   note(second.machine.name, "returns after a day");
   second.machine.start();
-  const auto is_clean = [&] {
-    const hearsay::spaces::server_stats status = second.machine.core->stats();
-    return status.partners == 1 && status.comparing == 0;
-  };
-  require(run(10min, is_clean), "the status of a server that returns never gets clean");
+  await_clean_status(second);
   first.machine.crash();
   check_copy(*second.machine.core->copy_of(user.space, now())(), user.space, first.disk);
   settle();
 }
 
-// A client shares the fast clock of its servers, and writes. After their correction, a new client has to show
-// that.
-void spaces::correct_fast_servers() {
-  constexpr duration error = 5min;
-  process &writer = processes.at(1), &newcomer = processes.front();
-  settle();
-  for (process& each : processes) kill(each);
-  const auto set_clocks = [&](duration to) {
-    for (server* each : servers_of(writer.space)) {
-      stop(*each);
-      each->machine.clock_error = to / 1ms;
-      each->machine.start();
-    }
-  };
-  const auto prices = [this](process& at) { return handle(*at.node, kind::map, "prices", now()); };
-  note("the servers", "have a fast clock");
-  set_clocks(error);
-  spaces_test::device& its = device_of(writer);
-  const std::int64_t own_error = std::exchange(its.clock_error, error / 1ms);
-  const duration valid = std::exchange(its.token.valid, 1h);
-  start(writer);
-  const std::string value = std::to_string(now() / 1ms);
-  require(run(10min, [&] { return writer.node->caught_up(); }),
-          "a client does not catch up beside fast servers");
-  prices(writer).apply({{"do", "set"}, {"key", ""}, {"value", value}}, now());
-  require(sync(writer, 2, 10min).has_value(), "a client gets no copy beside fast servers");
-  run(30s);  // for the partner
-  kill(writer);
-  its.clock_error = own_error, its.token.valid = valid;
-  set_clocks(0s);
-  if (draw.one_in(2)) wipe(newcomer);
-  start(newcomer);
-  prices(newcomer);
-  require(run(10min, [&] { return newcomer.node->caught_up(); }),
-          "a client does not catch up after a correction");
-  require(prices(newcomer).value().value("", "") == value, "a client hides a write that its server shows");
-  run(error);  // until the stamps are in the past
-  settle();
-}
-
 void spaces::operate(const std::function<void()>& meanwhile) {
   if (draw.one_in(6)) correct_fast_servers();
+  if (destroys && servers.size() > 2 && moved_.empty() && draw.one_in(4)) copy_beside_early_write();
+  if (servers.size() > 2 && moved_.empty() && draw.one_in(6)) correct_fast_follower();
   if (servers.size() > 2 && moved_.empty() && draw.one_in(4)) return_after_a_day(meanwhile);
   const std::string space = draw.any_of(names);
   const std::vector<server*> homes = servers_of(space);

@@ -65,7 +65,12 @@ class spaces : public deployment {
   void change_right(process& at, bool may_write);
   void leave_page(process& at);
   void run_job(process& at);
+  /// Lets the server make a checkpoint, so that all writes leave its log. Then ends all clients.
+  void end_log(process& user);
+  void await_clean_status(server& of);
   void correct_fast_servers();
+  void correct_fast_follower();
+  void copy_beside_early_write();
   void copy_folder(process& from, process& to);
 
   bool advance(duration most, const std::function<bool()>& done) override;

@@ -82,13 +82,16 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
                      "exports after an absence", "ends during a first copy", "warns of its export"});
   if (seeds.size() >= 1000)
     demand("cluster", {"loses its folder", "waits for paused members", "exports without an old member",
-                       "returns after a day", "has a worker in an outage", "is replaced behind a firewall"});
+                       "returns after a day", "has a worker in an outage", "is replaced behind a firewall",
+                       "copies with a slow clock", "copies an early write"});
   if (seeds.size() >= 1000) demand("folders", {"adds the first seed"});
   demand("spaces", {"deletes a space", "moves a space", "moves a second space", "frames between tabs",
                     "has a damaged record", "returns", "continued writer ids", "is frozen", "refused waits",
                     "becomes a reader", "gets a copied folder", "leaves its page", "shares its socket",
                     "has its clock set", "returns after a day", "have a fast clock"});
-  if (seeds.size() >= 1000) demand("spaces", {"full spaces", "is ahead in a move"});
+  if (seeds.size() >= 1000)
+    demand("spaces", {"full spaces", "is ahead in a move", "follows with a fast clock",
+                      "copies with a slow clock", "copies an early write"});
 }
 
 }  // namespace storm::storm_test
