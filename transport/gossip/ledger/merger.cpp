@@ -128,9 +128,12 @@ std::size_t merger::merge_budget() const {
 void merger::retry_waiting(object_table::row* of, instant now) {
   const object_key key = of->first;
   const auto& all = of->second.waiting.all();
-  const auto first = std::ranges::min_element(all, {}, &set_aside_delta::retry);
-  if (first == all.end()) return;
-  if (first->retry > now) return with_.postponed.retry_at(key, first->retry);
+  const instant paused = with_.postponed.paused_until(key);
+  instant due = instant::max();
+  for (const set_aside_delta& each : all)
+    due = std::min(due, each.reason == obstacle::future ? std::max(each.retry, paused) : each.retry);
+  if (due > now) return with_.postponed.retry_at(key, due);
+  with_.postponed.pause(key, all.size(), now);
   for (set_aside_delta& each : with_.objects.take_waiting(of)) {
     const auto at = with_.objects.locate(key);
     if (at == nullptr) return;  // a listener has erased the object

@@ -2,6 +2,7 @@
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <set>
 #include <vector>
 
@@ -113,7 +114,21 @@ void postponed_deltas::retry_at(const object_key& key, instant when) {
   retry_at_ = std::min(retry_at_, next);
 }
 
+void postponed_deltas::pause(const object_key& key, std::size_t deltas, instant now) {
+  constexpr std::size_t few = 64;
+  constexpr duration for_each = std::chrono::microseconds(100);  // about twenty times what it takes
+  if (deltas <= few) return;
+  std::erase_if(pauses_, [now](const auto& each) { return each.second <= now; });
+  pauses_[key] = now + for_each * static_cast<std::int64_t>(deltas);
+}
+
+instant postponed_deltas::paused_until(const object_key& key) const {
+  const auto found = pauses_.find(key);
+  return found == pauses_.end() ? instant{0} : found->second;
+}
+
 void postponed_deltas::retry_early_ones(instant now) {
+  pauses_.clear();
   for (const auto& [key, when] : retries_) {
     object_table::row* const row = with_.objects.locate(key);
     for (set_aside_delta& each : with_.objects.take_waiting(row)) {

@@ -56,6 +56,11 @@ class postponed_deltas {
 
   /// Schedules another attempt to merge the deltas of an object.
   void retry_at(const object_key& key, instant when);
+  /// Notes an attempt with so many deltas. It goes through all of them, so the early ones of a busy writer
+  /// cannot each have an attempt of their own.
+  void pause(const object_key& key, std::size_t deltas, instant now);
+  /// No delta from the future causes another attempt before this time.
+  instant paused_until(const object_key& key) const;
   /// Lets all deltas from the future have their next attempt at once.
   void retry_early_ones(instant now);
   /// The earliest of these times.
@@ -83,6 +88,7 @@ class postponed_deltas {
   const needs with_;
   std::map<object_key, instant> retries_;  // when to try the deltas of an object again
   instant retry_at_ = instant::max();      // the earliest of them
+  std::map<object_key, instant> pauses_;
   std::uint64_t last_set_aside_ = 0;
   std::uint64_t additions_ = 0;
 };
