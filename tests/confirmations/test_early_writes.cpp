@@ -14,7 +14,7 @@ constexpr std::int64_t minute = 60'000;
 struct shop : members {
   using prices = hearsay::lww_map<int, std::string>;
 
-  shop() : members(0, {.log_bytes = 0}) {
+  explicit shop(gossip::options with = {.log_bytes = 0}) : members(0, std::move(with)) {
     options.members->forget_after = 24h;
     while (size() < 3) add(options);
     run_for(5s);
@@ -30,6 +30,21 @@ struct shop : members {
   std::string get(std::size_t i, int key) {
     return open(i)->read([&](const prices& map) { return map.contains(key) ? *map.get(key) : "none"; });
   }
+  /// Node 0 writes so many kilobytes to a map.
+  void fill(const std::string& name, int kilobytes) {
+    const auto map = (*this)[0].open<prices>(name, now());
+    for (int key = 10; key < 10 + kilobytes; ++key, run_for(5ms)) {
+      (*this)[0].update(
+          map, [&](prices& all, auto& me) { all.put(me, key, std::string(1'000, '.')); }, now());
+    }
+  }
+  /// Only node 0 is left with the write "new" to key 1, which it holds back for an hour.
+  void write_early() {
+    set_clock(2, 60 * minute);
+    put(2, 1, "new");
+    REQUIRE(sync(2, 2));
+    crash(2), churn(0, 100);
+  }
   void set_clock(std::size_t i, std::int64_t error) {
     clock_of(i).offset = error;
     run_for(3min);  // until the node follows the jump
@@ -40,16 +55,66 @@ TEST_CASE_METHOD(shop, "a member that copies gets the confirmed write that its p
   put(0, 1, "old");
   REQUIRE(sync(0, 3));
   crash(1);
-  set_clock(2, 60 * minute);
-  put(2, 1, "new");
-  REQUIRE(sync(2, 2));
-  crash(2), churn(0, 100);
-  restart_with_data(1, options), open(1), run_for(1min);
+  write_early();
+  restart(1, options), open(1);
+  REQUIRE(run_until(now() + 1min, [&] { return (*this)[1].stats().transfers != 0; }));
   crash(0);
   CHECK((*this)[1].objects().incomplete().empty());
   CHECK(get(1, 1) == "old");
   run_for(1h);
   CHECK(get(1, 1) == "new");
+}
+
+TEST_CASE("an early write survives a copy that the map takes in halves") {
+  shop all({.log_bytes = 0, .set_aside_bytes = 400'000, .update_bytes = 300'000});
+  all.crash(1);
+  all.fill("articles", 300), all.fill("prices", GENERATE(100, 1'500));
+  all.write_early();
+  all.restart(1, all.options), all.open(1), all.run_for(70min);
+  CHECK(all.get(0, 1) == "new");
+  CHECK(all.get(1, 1) == "new");
+}
+
+TEST_CASE_METHOD(shop, "an early write survives a copy that begins while the program reads the map") {
+  put(0, 1, "old");
+  REQUIRE(sync(0, 3));
+  crash(1);
+  for (const char* const name : {"articles", "reviews", "shelves", "stock", "suppliers"}) fill(name, 400);
+  write_early();
+  restart_with_data(1, options);
+  open(1)->read([&](const prices&) {
+    REQUIRE(run_until(now() + 5min, [&] { return (*this)[1].stats().payload_in > 500'000; }));
+  });
+  run_for(1s), cut({1}), run_for(62min);
+  CHECK(get(1, 1) == "new");
+}
+
+TEST_CASE_METHOD(shop, "a member without room for the early writes of its source still knows erased keys") {
+  put(2, 1, "erased");
+  REQUIRE(sync(2, 3));
+  crash(2);
+  change(0, [](prices& map, auto& me) { map.erase(me, 1); });
+  run_for(8h);
+  set_clock(1, 60 * minute);
+  for (int key = 10; key < 200; ++key) put(1, key, std::string(1'000, '.')), run_for(200ms);
+  crash(1), clock_of(1).offset = 0;
+  gossip::options small = options;
+  small.set_aside_bytes = 100'000;
+  restart(1, small), open(1), run_for(1min);
+  REQUIRE_FALSE((*this)[1].objects().incomplete().empty());
+  crash(0);
+  restart_with_data(2, options), open(2), run_for(20min);
+  CHECK(get(1, 1) == "none");
+}
+
+TEST_CASE("a member does not go through all early writes for each one of them") {
+  constexpr int writes = 2'000;
+  shop all{gossip::options()};
+  all.set_clock(2, 2 * minute);
+  for (int key = 0; key < writes; ++key) all.put(2, key, "new"), all.run_for(10ms);
+  all.run_for(70s);
+  CHECK(all.get(0, writes - 1) == "new");
+  CHECK(all[0].stats().set_aside < 500 * writes);
 }
 
 TEST_CASE_METHOD(shop, "an erased key stays erased at a member that was slow during its copy") {

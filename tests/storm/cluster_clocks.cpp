@@ -90,9 +90,10 @@ void cluster::copy_beside_early_write() {
   clock = is_slow ? right - error / 1ms : right;
   start(copier);
   if (draw.one_in(2)) open(copier, ballast_);
-  run(3min);
+  const bool restarts = draw.one_in(2);
+  run(3min, [&] { return !restarts && copier.node->stats().transfers != 0; });
   kill(source);
-  if (draw.one_in(2)) start(copier);
+  if (restarts) start(copier);
   open(copier, ballast_);
   start(away);
   open(away, ballast_);

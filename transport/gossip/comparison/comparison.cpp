@@ -129,8 +129,7 @@ bool comparison::has_awaited_batches(std::span<const version_vector::entry> thei
 void comparison::begin_all(const peer& with, bool lagging, instant now) {
   const bool replaces = run_ && run_->kind == scope::all;
   if (replaces && (with.id == run_->peer || !is_deserted(now))) return;
-  begin(with.id, scope::all, now);
-  if (partner() == with.id) run_->lagging = lagging, run_->is_replacement = replaces;
+  begin({.peer = with.id, .lagging = lagging, .is_replacement = replaces}, now);
 }
 
 // True if the peer has probably ended before its first answer. Its retries would take longer than a node
@@ -149,13 +148,13 @@ bool comparison::follows_audit(const peer& of, instant now) {
   return true;
 }
 
-void comparison::begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects) {
+void comparison::begin(run next, instant now) {
   // It may have been a writer when it gave the reason for this.
-  if (with_.peers.is_reader(peer)) return;
+  if (with_.peers.is_reader(next.peer)) return;
   if (run_ && run_->kind == scope::reverse) reverse_checks_[run_->peer] = run_->request;  // it has to wait
-  const std::uint32_t request = kind == scope::reverse ? reverse_checks_.extract(peer).mapped() : 0;
+  if (next.kind == scope::reverse) next.request = reverse_checks_.extract(next.peer).mapped();
   stop();
-  run_ = run{.peer = peer, .kind = kind, .request = request, .objects = std::move(objects)};
+  run_ = std::move(next);
   pass(now);
 }
 
@@ -167,8 +166,11 @@ bool comparison::is_open(const object_key& key) const {
 void comparison::begin_merge(instant now) {
   auto next = merges_.extract(merges_.begin());
   std::erase_if(next.mapped().objects, [this](const object_key& key) { return !is_open(key); });
-  begin(next.key(), scope::merge, now, std::move(next.mapped().objects));
-  if (run_) run_->request = next.mapped().number;
+  begin({.peer = next.key(),
+         .kind = scope::merge,
+         .request = next.mapped().number,
+         .objects = std::move(next.mapped().objects)},
+        now);
 }
 
 void comparison::stop() {
@@ -327,8 +329,10 @@ void comparison::ask(instant now) {
   body.number = ++questions_ + static_cast<std::uint32_t>(with_.identity.id().value);
   body.receipts = body.others.has_value();
   if (my.kind == scope::check || my.kind == scope::reverse) body.checked = to->strays + 1;
-  // A node that neither lags nor has a gap has got the early deltas already.
-  body.early = my.lagging || (body.checked == 0 && !with_.gaps.all().empty());
+  // A node that neither lags nor has a gap has got the early deltas already. One without room would refuse
+  // the receipts of the state along with them.
+  body.early = (my.lagging || (body.checked == 0 && !with_.gaps.all().empty())) &&
+               with_.objects.set_aside_bytes() < with_.postponed.unopened_limit();
   for (question& each : body.questions) {
     const auto known = with_.questions.all_notes().find(each.object);
     each.early = known != with_.questions.all_notes().end() ? known->second.early : std::nullopt;
@@ -596,7 +600,7 @@ void comparison::repair(instant now) {
   std::erase_if(keys, [this](const object_key& key) {
     return !is_open(key) || with_.gaps.of(key).awaited_era() != 0;  // for unopened ones, see `compaction`
   });
-  if (!keys.empty()) begin(from->id, scope::repair, now, std::move(keys));
+  if (!keys.empty()) begin({.peer = from->id, .kind = scope::repair, .objects = std::move(keys)}, now);
 }
 
 void comparison::tick(instant now) {
@@ -618,9 +622,9 @@ void comparison::tick(instant now) {
   if (!run_ && !with_.gaps.all().empty() && repair_at_ <= now) repair(now);
   if (!run_ && !merges_.empty()) begin_merge(now);
   if (auto job = run_ ? std::nullopt : with_.compaction.take_job(now))
-    begin(job->peer, scope::compact, now, std::move(job->objects));
+    begin({.peer = job->peer, .kind = scope::compact, .objects = std::move(job->objects)}, now);
   if (!run_ && !reverse_checks_.empty() && held_until_ <= now)
-    begin(reverse_checks_.begin()->first, scope::reverse, now);
+    begin({.peer = reverse_checks_.begin()->first, .kind = scope::reverse}, now);
 }
 
 instant comparison::next() const {

@@ -109,7 +109,7 @@ class comparison {
   /// Compares the open objects with those of a peer, which then does the same in turn. Does nothing during
   /// another comparison.
   void check(const peer& with, instant now) {
-    if (!run_) begin(with.id, scope::check, now);
+    if (!run_) begin({.peer = with.id, .kind = scope::check}, now);
   }
   /// Ends the comparison, and drops what has not been merged.
   void stop();
@@ -172,7 +172,7 @@ class comparison {
   void begin_all(const peer& with, bool lagging, instant now);
   bool is_deserted(instant now) const;
   bool has_awaited_batches(std::span<const version_vector::entry> theirs) const;
-  void begin(replica_id peer, scope kind, instant now, std::vector<object_key> objects = {});
+  void begin(run next, instant now);
   void begin_merge(instant now);
   void enter(phase next);
   void cut_off(instant now);

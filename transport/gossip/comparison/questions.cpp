@@ -135,6 +135,8 @@ bool questions::advance(const question& asked, const piece* found) {
   }
   open_.erase(asked.object);
   if (next) open_.emplace(asked.object, std::move(*next));
+  // An object that was busy is asked about twice, and each copy needs the deltas that its receipts cover.
+  if (!next && known != about_.end()) known->second.early.reset();
   return !next;
 }
 

@@ -44,7 +44,7 @@ class questions {
     unsigned splits = 0;                   // of such questions
     instant busy_since = instant::max();   // at this node or at the peer
     bool has_receipts = false;             // all pages have arrived in this pass
-    std::optional<std::uint64_t> early{};  // the last `piece::early` in this pass
+    std::optional<std::uint64_t> early{};  // the last `piece::early` of this copy
     bool needs_all = false;                // see `copies::mark_whole`
     causal_context covered{};              // events whose sums this node does not ask about
   };

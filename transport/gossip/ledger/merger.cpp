@@ -21,6 +21,17 @@ constexpr duration retry_busy = std::chrono::milliseconds(2);
 constexpr duration merge_pause =
     std::chrono::microseconds(100);  // lets frames in between the steps of a merge
 
+// The receipts of a copy wait behind all early deltas, since the object may have taken some of its parts
+// before.
+void hold_receipts(delta_parts& copy, object_state& state, const set_aside_deltas& waiting,
+                   std::optional<refusal>& waits) {
+  const auto early = std::ranges::find(waiting.all(), obstacle::future, &set_aside_delta::reason);
+  if (!waits && early == waiting.all().end()) return;
+  copy.receipt = copy.receipt.minus(state.all_receipts()).minus(waiting.waiting_receipts());
+  if (!waits && !copy.receipt.empty())
+    waits = refusal{obstacle::future, {}, early->retry, std::vector<bytes>()};
+}
+
 }  // namespace
 
 merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant now,
@@ -37,6 +48,7 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
     while (delta.decode_next(*state, with_.options.wire)) {
     }
     std::optional<refusal> waits = with_.stamps.check(*state, delta, how.writer, how.merged_before, now);
+    if (how.is_copy && !delta.receipt.empty()) hold_receipts(delta, *locked, to->second.waiting, waits);
     // Behind an unfinished merge, a delta only pays for its own size.
     const std::size_t budget = how.at_once          ? object_state::all_at_once
                                : to->second.merging ? std::min(delta.size_bytes(), merge_budget())

@@ -49,6 +49,7 @@ class merger {
     bool merged_before = false;  ///< see `set_aside_delta`
     bool at_once = false;        ///< the merge must be finished afterwards
     bool repairs = true;         ///< false keeps the object from answering with a repair
+    bool is_copy = false;        ///< the delta is a peer's copy of the object
   };
   /// The result of a merge.
   struct outcome {

@@ -20,12 +20,15 @@ bool postponed_deltas::postpone(const object_key& key, set_aside_delta delta, re
   delta.reason = why.reason;
   delta.retry = why.retry;
   const std::size_t most = to->second.state ? with_.options.set_aside_bytes : unopened_limit();
+  // The receipts of an open object have no limit, whether they count or wait.
+  limited &= !to->second.state || !delta.is_receipt();
   if (limited && with_.objects.set_aside_bytes() + delta.memory() > most) return false;
   set_aside(to, std::move(delta), why.text, now);
   return true;
 }
 
-// Each copy can bring the same parts again, so they wait one by one, and only the new ones take room.
+// Peers that hold the same deltas back send them with each copy. So the parts wait one by one, and those with
+// known bytes take no room.
 bool postponed_deltas::keep_early_copy(object_table::row* to, delta_parts parts, const refusal& why,
                                        instant now, bool limited) {
   to->second.waiting.remove_known(parts);
