@@ -30,11 +30,11 @@ struct shop : members {
   std::string get(std::size_t i, int key) {
     return open(i)->read([&](const prices& map) { return map.contains(key) ? *map.get(key) : "none"; });
   }
-  /// Node 0 writes so many kilobytes to a map.
-  void fill(const std::string& name, int kilobytes) {
-    const auto map = (*this)[0].open<prices>(name, now());
+  /// Node `i` writes so many kilobytes to a map.
+  void fill(const std::string& name, int kilobytes, std::size_t i = 0) {
+    const auto map = (*this)[i].open<prices>(name, now());
     for (int key = 10; key < 10 + kilobytes; ++key, run_for(5ms)) {
-      (*this)[0].update(
+      (*this)[i].update(
           map, [&](prices& all, auto& me) { all.put(me, key, std::string(1'000, '.')); }, now());
     }
   }
@@ -87,6 +87,29 @@ TEST_CASE_METHOD(shop, "an early write survives a copy that begins while the pro
   });
   run_for(1s), cut({1}), run_for(62min);
   CHECK(get(1, 1) == "new");
+}
+
+TEST_CASE("an early write survives a copy without it, during which the source opens the map") {
+  shop all({.chunk_bytes = 4096, .log_bytes = 1 << 20});
+  all.crash(1), all.restart_with_data(0, all.options);
+  all.fill("prices", 200, 2);
+  all.write_early();
+  all.options.log_bytes = 0;
+  all.restart_with_data(0, all.options);
+  // Early writes to another map leave node 1 too little room to ask for further ones.
+  gossip::options small = all.options;
+  small.set_aside_bytes = 400'000, small.update_bytes = 100'000;
+  all.cut({0}), all.restart_with_data(1, small), all.open(1);
+  all[1].open<shop::prices>("reviews", all.now());
+  all.options.log_bytes = 1 << 20;
+  all.add(all.options), all.cut({0}), all.set_clock(3, 60 * minute);
+  while (all[1].objects().set_aside_bytes() < 360'000) all.fill("reviews", 5, 3), all.run_for(1s);
+  all.crash(3), all.heal();
+  const auto before = all[1].stats().payload_in;
+  REQUIRE(all.run_until(all.now() + 2min, [&] { return all[1].stats().payload_in > before + 150'000; }));
+  all.open(0), all.run_for(70min);
+  CHECK(all.get(0, 1) == "new");
+  CHECK(all.get(1, 1) == "new");
 }
 
 TEST_CASE_METHOD(shop, "a member without room for the early writes of its source still knows erased keys") {

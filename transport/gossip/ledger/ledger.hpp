@@ -79,8 +79,8 @@ struct ledger {
   unused_objects unused{{options, objects, postponed}};
   erased_names erased{{options, events, identity, origins, objects, flushes, written, survivors, postponed,
                        unused, discards, late}};
-  gossip::opener opener{
-      {options, identity, origins, objects, gaps, ttls, stamps, postponed, merger, unused, erased}};
+  gossip::opener opener{{options, identity, origins, objects, gaps, unbatched, ttls, stamps, postponed,
+                         merger, unused, erased}};
   delta_intake deltas{{options, stats, events, objects, gaps, unbatched, stamps, postponed, merger, unused,
                        erased, opener, late, written}};
 

@@ -135,6 +135,8 @@ void opener::attach(object_table::row* at, opening& steps, instant now) {
         at, each, now, {.merged_before = each.merged_before, .at_once = true, .repairs = may_repair(each)});
     if (refused) with_.postponed.postpone(key, std::move(each), std::move(*refused), now);
   }
+  // A peer that is copying the object may have the receipts of these deltas, which the state lacks.
+  if (!slot.waiting.all().empty()) with_.unbatched.add(key);
   steps.discard(std::move(waiting));
   with_.ttls.note(slot.state);
 }

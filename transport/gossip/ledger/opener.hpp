@@ -16,6 +16,7 @@
 #include "transport/gossip/ledger/postponed_deltas.hpp"
 #include "transport/gossip/ledger/stamp_check.hpp"
 #include "transport/gossip/ledger/ttl_timer.hpp"
+#include "transport/gossip/ledger/unbatched_changes.hpp"
 
 namespace hearsay::gossip {
 
@@ -32,6 +33,7 @@ class opener {
     const gossip::origins& origins;
     object_table& objects;
     gossip::gaps& gaps;
+    unbatched_changes& unbatched;
     ttl_timer& ttls;
     stamp_check& stamps;
     postponed_deltas& postponed;
