@@ -112,6 +112,13 @@ TEST_CASE("an early write survives a copy without it, during which the source op
   CHECK(all.get(1, 1) == "new");
 }
 
+TEST_CASE_METHOD(shop, "the receipts of many copies wait as one") {
+  write_early();
+  for (int left = 30; left > 0; --left) cut({1}), put(0, 2, "again"), run_for(1s), heal(), run_for(5s);
+  REQUIRE((*this)[1].stats().transfers >= 30);
+  CHECK((*this)[1].objects().at(open(1)->key()).waiting.all().size() <= 3);
+}
+
 TEST_CASE_METHOD(shop, "a member without room for the early writes of its source still knows erased keys") {
   put(2, 1, "erased");
   REQUIRE(sync(2, 3));

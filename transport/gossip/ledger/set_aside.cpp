@@ -34,6 +34,16 @@ bool set_aside_deltas::add(set_aside_delta delta) {
   } else if (std::ranges::all_of(parts, [this](const bytes& each) { return contains(each); })) {
     return false;
   }
+  // One write can wait for years, and each copy meanwhile may bring further receipts.
+  const auto is_early_receipt = [](const set_aside_delta& each) {
+    return each.is_receipt() && each.reason == obstacle::future;
+  };
+  if (!deltas_.empty() && is_early_receipt(deltas_.back()) && is_early_receipt(delta)) {
+    bytes_ -= deltas_.back().memory();
+    deltas_.back().parts.receipt.merge(delta.parts.receipt);
+    bytes_ += deltas_.back().memory();
+    return true;
+  }
   const set_aside_delta& added = deltas_.emplace_back(std::move(delta));
   bytes_ += added.memory();
   for (std::size_t index = 0; const bytes& each : added.parts.encoded)
