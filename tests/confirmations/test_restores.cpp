@@ -241,6 +241,27 @@ TEST_CASE("an old machine neither erases the writes of a recovered cluster, nor 
   CHECK(all.read(2, set) == (has_content ? token_set{1, 2} : token_set{2}));
 }
 
+TEST_CASE("an old machine does not undo a restore with a drop that is older than the backup") {
+  members all(3);
+  all.crash(0), all.crash(1);
+  all.clock_of(2).offset = 240'000;
+  all.restart_with_data(2, all.options);
+  all.write(2, set, 0), all[2].erase("set", all.now()), all.run_for(1s);
+  all.clock_of(2).offset = 0;
+  all.restart_with_data(2, all.options);
+  all.write(2, set, 1), all.run_for(1s);
+  const auto backup = all.disk_of(2).records();
+  all.crash(2);
+  for (const std::size_t i : {0U, 1U}) all.restart(i, all.options);
+  all.run_for(10s);
+  tokens::import(all[0], backup, all.now(), /*restores=*/true);
+  all.write(0, set, 2);
+  REQUIRE(all.sync(0, 2));
+  all.restart_with_data(2, all.options);
+  all.run_for(1min);
+  for (std::size_t i = 0; i < all.size(); ++i) CHECK(all.read(i, set) == token_set{1, 2});
+}
+
 TEST_CASE("an import destroys no write of a process that has ended, although its node had not seen it") {
   recovery all(true, false);
   all.crash(2);

@@ -66,8 +66,12 @@ bool surviving_writes::has_erased_after(const object_key& key, const erasure& ca
   const auto is_future = [this](std::uint64_t time) { return time > with_.identity.wall() + clock_lead(); };
   if (with_.written.knows_all_eras() || !is_future(era_start(key.era))) return false;
   const erasure own = erasure::decode(erasure_of(with_.objects, key.name), 0);
-  return own.made >= started_ && !own.restores && (cause.made < own.made || is_future(cause.made)) &&
-         overrules(key.name, key.era, cause);
+  // The time does not tell which process has made it: an earlier one may have had a fast clock.
+  const object_key here{key.name, 0, with_.objects.era(key.name)};
+  const bool is_current = with_.flushes.has_erasure(here) ||
+                          std::ranges::any_of(with_.written.runs_of(here), &records::run::current);
+  return is_current && own.made >= started_ && !own.restores &&
+         (cause.made < own.made || is_future(cause.made)) && overrules(key.name, key.era, cause);
 }
 
 // Collects the deltas that outlive the erasure. Returns false if it discards some that it has not seen.
