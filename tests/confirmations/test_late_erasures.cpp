@@ -88,6 +88,25 @@ TEST_CASE("each node exports an object once before a late erasure") {
   CHECK(all.import_file_of(importer) == token_set{0, 1});
 }
 
+TEST_CASE("a drop with a fast clock undoes no later restore without an export") {
+  const bool knows_restore = GENERATE(false, true);
+  members all;
+  const auto backup = all.disk_of(0).records();
+  const auto drop = [&] {
+    all.clock_of(3).offset = 40'000;
+    all.restart_with_data(3, all.options), all.run_for(5s);
+    all.cut({3}), all.erase(3);
+  };
+  if (!knows_restore) drop();
+  tokens::import(all[0], backup, all.now(), /*restores=*/true);
+  all.write(0, 1);
+  if (knows_restore) drop();
+  all.meet();
+  REQUIRE(all.read(0).empty());
+  REQUIRE(all.exporters == (knows_restore ? nodes{} : nodes{0, 1, 2}));
+  if (!knows_restore) CHECK(all.import_file_of(1) == token_set{0, 1});
+}
+
 TEST_CASE("a confirmed write of a job counts at once") {
   const std::size_t size = GENERATE(10U, 20'000U);
   members all;

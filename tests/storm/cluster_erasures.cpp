@@ -76,6 +76,50 @@ void cluster::restore_beside_paused_members() {
   settle();
 }
 
+// A machine drops an object while it is cut off and fast. The others restore the object within that lead,
+// from a backup that the machine has made before the drop, or after it.
+void cluster::restore_after_fast_drop() {
+  constexpr duration error = 4min;
+  process &restorer = processes.front(), &old = processes.at(2);
+  if (!restorer.opens || !old.opens) return;
+  const subject orders{"", fmt::format("orders {}", now() / 1ms), make_workload("map")};
+  const auto put = [&](process& at, const char* key) {
+    open(at, orders).apply({{"do", "set"}, {"key", key}, {"value", ""}}, now());
+    require(sync(at, 1).has_value(), "a write does not reach its disk");
+  };
+  const auto restart_old = [&](duration by) {
+    kill(old);
+    network.clock_of(old.number).offset += by / 1ms;
+    start(old);
+  };
+  settle();
+  put(old, "first");
+  backup file = copy_disk(old);
+  restart_old(error);
+  run(draw.up_to(5s));
+  isolate(old);
+  old.node->erase(orders.name, now());
+  require(sync(old, 1).has_value(), "a drop does not reach its disk");
+  restart_old(-error);
+  put(old, "second");
+  const bool knows_drop = draw.one_in(2);
+  if (knows_drop) file = copy_disk(old);
+
+  note(restorer.name, "restores after a fast drop");
+  import(restorer, orders, file, true);
+  put(restorer, "confirmed");
+  bool has_file = false;
+  network.disk_of(restorer.number).on_rollback = [&](const gossip::object_key& key) {
+    has_file |= key.name == orders.name;
+  };
+  heal();
+  run(error + 1min);
+  network.disk_of(restorer.number).on_rollback = nullptr;
+  require(open(restorer, orders).value().contains("confirmed") || (has_file && !knows_drop),
+          "a drop with a fast clock has destroyed a write after a restore");
+  settle();
+}
+
 // When that process has ended, new ones have to write as if nothing had happened.
 void cluster::erase_with_wrong_clock(const std::function<void()>& meanwhile) {
   constexpr std::array<duration, 5> errors{-24h, -1h, 1h, 24h, 365 * 24h};

@@ -220,6 +220,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (has_three_disks() && draw.one_in(2)) return_after_a_day();
   if (destroys && has_three_disks() && draw.one_in(3)) copy_beside_early_write();
   if (has_three_disks() && draw.one_in(4)) restore_beside_paused_members();
+  if (destroys && has_three_disks() && draw.one_in(4)) restore_after_fast_drop();
   if (has_three_disks() && draw.one_in(4)) run_pool_in_outage();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {

@@ -32,7 +32,8 @@ object_delta erased_names::erase(const std::string& name, instant now, std::span
   for (const object_key& each : keys_named(with_.objects.incomplete(), name))
     after = std::max(after, with_.objects.gaps().of(each).awaited_era());
   const object_key erased{name, 0, next_era(name, after, with_.identity.wall())};
-  const bytes told = describe({.made = with_.identity.wall(), .restores = !content.empty()});
+  const bytes told =
+      describe({.made = with_.identity.wall(), .restores = !content.empty(), .follows = after + 1});
   for (whole_delta& each : content) each.object.era = erased.era;
   begin_era(erased, std::nullopt, content, now);
   remember(erased, told);
@@ -135,13 +136,17 @@ void erased_names::begin_era(const object_key& key, const std::optional<erasure>
   std::map<std::uint32_t, gap> early;  // by type
   std::uint64_t generation = unused_generation(key.name);
   const bool overruled = by_peer && with_.survivors.overrules(key.name, key.era, *by_peer);
+  const std::uint64_t ended = with_.objects.era(key.name);
+  const bool undoes_restore = by_peer && by_peer->has_missed(ended) &&
+                              erasure::decode(erasure_of(with_.objects, key.name), ended).restores;
   while (object_table::row* const at = with_.objects.first_named(key.name)) {
     object_table::entry& slot = at->second;
     std::optional<own_updates> own;
     if (by_peer) {
       const std::uint64_t discards = with_.discards.count();
       own = with_.survivors.outliving(at->first, slot, key.era, *by_peer, overruled);
-      if (!own->whole_state) with_.late.before_erasure(*at, *by_peer, with_.discards.count() != discards);
+      if (!own->whole_state)
+        with_.late.before_erasure(*at, *by_peer, with_.discards.count() != discards, undoes_restore);
       if (const gap& lacks = with_.objects.gaps().of(at->first); lacks.awaited_era() != 0)
         early[at->first.type] = lacks;
     } else {  // an erasure on this node comes after all its writes, whatever its clock says

@@ -21,11 +21,16 @@ struct erasure {
   bool spread = false;     ///< in a confirmation: several nodes have the content of the restore
                            /// The batches that the node had, unless there was no room to tell.
   std::optional<std::vector<version_vector::entry>> seen{};
+  std::uint64_t follows = 0;  ///< 1 more than the latest era that the node knew, or 0 if that is unknown
 
   template <class Archive>
   void serialize(Archive& archive) {
     archive(made, restores, adopts, caught_up, spread, seen);
+    appended(archive, follows);
   }
+
+  /// True if its node knew nothing of this era.
+  bool has_missed(std::uint64_t era) const { return follows != 0 && follows <= era; }
 
   /// Returns what the era itself says if the bytes are missing or malformed.
   static erasure decode(std::span<const std::byte> encoded, std::uint64_t era) try {

@@ -64,7 +64,8 @@ void late_erasures::on_caught_up() {
   if (changed) with_.recorder->write_notes();  // no batch may follow
 }
 
-void late_erasures::before_erasure(const object_table::row& ended, const erasure& cause, bool loses_own) {
+void late_erasures::before_erasure(const object_table::row& ended, const erasure& cause, bool loses_own,
+                                   bool undoes_restore) {
   if (watched(ended.first) == nullptr) return;
   const write_times& times = ended.second.times;
   std::uint64_t latest = times.until;
@@ -76,7 +77,7 @@ void late_erasures::before_erasure(const object_table::row& ended, const erasure
   if (loses_own || (times.offline_since != 0 && times.offline_since <= cause.made))
     latest = std::max(latest, times.offline_until);
   // No write is from the future, although the clock may have been ahead.
-  if (std::min(latest, with_.identity.wall()) > cause.made + much_newer)
+  if (undoes_restore || std::min(latest, with_.identity.wall()) > cause.made + much_newer)
     with_.recorder->roll_back(ended.first);
 }
 

@@ -39,7 +39,9 @@ class late_erasures {
   /// Notes that this node has caught up.
   void on_caught_up();
   /// Call it before a peer's erasure ends an object. `loses_own` is true if it has added to the `discards`.
-  void before_erasure(const object_table::row& ended, const erasure& cause, bool loses_own);
+  /// An erasure that `undoes_restore` without knowing of it may be the later one only by a wrong clock.
+  void before_erasure(const object_table::row& ended, const erasure& cause, bool loses_own,
+                      bool undoes_restore);
 
  private:
   struct arrivals {
