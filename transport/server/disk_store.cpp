@@ -22,7 +22,7 @@ std::size_t cost_of(const spaces::space_write& change) {
   return sum;
 }
 
-// After a killed restore, the server would show all spaces as empty.
+// After a restore that was killed or has failed, the server would show all spaces as empty.
 std::string checked_path(const std::string& folder) {
   std::string path = space_file::path_in(folder);
   if (!std::filesystem::exists(path) && std::filesystem::exists(space_file::draft_for(path)))

@@ -325,13 +325,13 @@ void space_file::copy(const std::string& from, const std::string& to) {
   }
   const std::string draft = fs::absolute(draft_for(to));
   fs::remove(draft);
+  const int made = create_file(draft, O_RDWR);
+  if (made < 0) refuse_file("create", draft);
+  ::close(made);
   try {
     const sqlite_connection db = open_database(fs::absolute(from), SQLITE_OPEN_READONLY);
     sqlite3_busy_timeout(db.get(), reader_patience_ms);
     check_format(db.get(), from);
-    const int made = create_file(draft, O_RDWR);
-    if (made < 0) refuse_file("create", draft);
-    ::close(made);
     sql_statement vacuum(db.get(), "VACUUM INTO ?");
     vacuum.bind_text(1, draft);
     vacuum.next();
@@ -340,7 +340,7 @@ void space_file::copy(const std::string& from, const std::string& to) {
     fs::rename(draft, to);
     sync_names(fs::path(draft).parent_path());
   } catch (const sqlite_error& error) {
-    fs::remove(draft);
+    fs::resize_file(draft, 0);
     throw std::runtime_error(fmt::format("cannot copy {} to {}: {}", from, to, error.what()));
   }
 }

@@ -34,7 +34,7 @@ struct changed_spaces {
 class space_file {
  public:
   static std::string path_in(const std::string& folder) { return folder + "/spaces.sqlite"; }
-  /// The name of a `copy` until it is whole.
+  /// The name of a `copy` until it is whole. It stays if the copy fails, for `disk_store`.
   static std::string draft_for(const std::string& path) { return path + ".part"; }
   /// Checks all pages of a file, which a server may be using.
   static bool is_intact(const std::string& path);

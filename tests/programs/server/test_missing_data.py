@@ -197,6 +197,19 @@ def test_a_server_does_not_start_empty_after_a_killed_restore(site):
     assert "first" in server.start().value("list/1", "notes")
 
 
+def test_a_server_does_not_start_empty_after_a_restore_that_has_failed(site):
+    server, whole, cut = stopped_with_notes(site), site.folder / "monday", site.folder / "cut"
+    assert server.command("backup", whole).returncode == 0
+    cut.write_bytes(whole.read_bytes()[:5000])
+    for each in server.folder.glob("spaces.sqlite*"):
+        each.unlink()
+    assert server.command("restore", cut).returncode == 1
+    assert (server.folder / "spaces.sqlite.part").exists()
+    assert "has not finished" in server.command("--dev", "--listen", server.port).stderr
+    assert server.command("restore", whole).returncode == 0
+    assert "first" in server.start().value("list/1", "notes")
+
+
 def test_a_server_that_was_stopped_does_not_take_its_silent_partner_for_equal(site):
     first = site.server()
     second = site.follower(first.url)
