@@ -118,12 +118,32 @@ void print_token(token_arguments given) {
                                 given.space, given.allowed));
 }
 
-int print_status(const std::string& folder, bool as_json) {
+// Returns nothing if no server runs.
+std::optional<std::string> ask_server(const std::string& folder) {
   std::error_code no_folder;
   std::filesystem::current_path(folder, no_folder);
   if (no_folder && no_folder != std::errc::no_such_file_or_directory)
     throw std::runtime_error(fmt::format("cannot enter {}: {}", folder, no_folder.message()));
-  const std::optional<std::string> text = no_folder ? std::nullopt : status_socket::ask();
+  return no_folder ? std::nullopt : status_socket::ask();
+}
+
+// A server that cannot save confirms nothing itself, but its partners do. Only its memory knows of that.
+void back_up(const std::string& folder, const std::string& file) {
+  hearsay::sync_server::backup(folder, file);
+  nlohmann::json status = nlohmann::json::object();
+  try {
+    status = nlohmann::json::parse(ask_server(folder).value_or("{}"));
+  } catch (const std::runtime_error&) {  // a stopped process, or that of another user
+  }
+  if (status.value("saves", true) || status.value("partners", 0) == 0) return;
+  throw std::runtime_error(fmt::format(
+      "{} is written, but lacks what partners have confirmed since its server has been unable to save. Back "
+      "up a partner",
+      file));
+}
+
+int print_status(const std::string& folder, bool as_json) {
+  const std::optional<std::string> text = ask_server(folder);
   if (!text) {
     fmt::print(stderr, "hearsay-server: no server runs in {}. Start one, or name its --data-dir\n", folder);
     return not_running;
@@ -164,7 +184,7 @@ int run(int argc, char** argv) {
 
   if (status->parsed()) return print_status(folder, as_json);
   if (makes_token->parsed()) print_token(std::move(token));
-  if (backup->parsed()) hearsay::sync_server::backup(folder, file);
+  if (backup->parsed()) back_up(folder, file);
   if (restore->parsed()) hearsay::sync_server::restore(file, folder);
   if (app.get_subcommands().empty()) serve(std::move(given));
   if (std::fflush(stdout) != 0) hearsay::settings::fail_to("write", "the output");

@@ -2,6 +2,7 @@
 """What a server answers if it is new, or has lost records."""
 import contextlib
 import glob
+import resource
 import signal
 import socket
 import sqlite3
@@ -208,6 +209,21 @@ def test_a_server_does_not_start_empty_after_a_restore_that_has_failed(site):
     assert "has not finished" in server.command("--dev", "--listen", server.port).stderr
     assert server.command("restore", whole).returncode == 0
     assert "first" in server.start().value("list/1", "notes")
+
+
+def test_the_backup_of_a_follower_that_cannot_save_fails(site):
+    first = site.server()
+    second = site.follower(first.url)
+    node = site.client(first)
+    node.counter("hits").add(1)
+    until(lambda: second.value("list/1", "hits"), 1)
+    assert second.command("backup", site.folder / "before").returncode == 0
+    resource.prlimit(second.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
+    node.counter("hits").add(1)
+    node.sync(2, PATIENCE)
+    until(lambda: "cannot save" in second.command("status").stdout)
+    done = second.command("backup", site.folder / "after")
+    assert done.returncode == 1 and "unable to save" in done.stderr and (site.folder / "after").exists()
 
 
 def test_a_server_that_was_stopped_does_not_take_its_silent_partner_for_equal(site):
