@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <filesystem>
 #include <stdexcept>
@@ -55,6 +56,12 @@ nlohmann::json preview(hearsay::node& node, const hearsay::node_options& options
   const hearsay::backup_report report = backup_access::import_from(backup, from, plan);
   nlohmann::json outcome = report_json(report);
   outcome["changes"] = restore_preview(node, backup, report);
+  for (const hearsay::gossip::diagnosis& each : node.status().problems) {
+    if (each.kind == hearsay::gossip::problem_kind::updates_set_aside &&
+        std::ranges::count(report.objects, each.name, [](const auto& object) { return object.name; }) != 0)
+      outcome["warnings"].push_back(fmt::format(
+          "a restore also erases writes to '{}' that the dry run cannot show: {}", each.name, each.text));
+  }
   return outcome;
 }
 

@@ -209,6 +209,19 @@ def test_a_runaway_object_and_a_mass_deletion():
     until(lambda: (len((beta("get", "orders") or {}).get("set", [])), status(alpha)["shrunk"]), (100, []))
 
 
+def test_a_dry_run_warns_of_writes_that_wait_for_their_time():
+    skip_unless(FAKETIME, "libfaketime")
+    alpha, beta = site("alpha", "beta")
+    start(alpha), start(beta)
+    together(alpha, beta)
+    assert alpha("put", "prices", "apple", "1", "--wait", "majority") is not None and alpha("export", "backup") is not None
+    assert "warnings" not in alpha("restore", "backup", "--dry-run")
+    beta.stop(signal.SIGKILL)
+    start(beta, LD_PRELOAD=FAKETIME[0], FAKETIME="+3600", FAKETIME_DONT_FAKE_MONOTONIC="1")
+    until(lambda: beta.attempt("put", "prices", "pear", "2").returncode, 0)
+    until(lambda: "'prices'" in str(alpha("restore", "backup", "--dry-run").get("warnings")))
+
+
 def test_names_stay_on_the_machine_and_series_are_bounded():
     alpha, beta = cluster("alpha", "beta")
     alpha.attempt("batch", input="".join(f"incr customer{i}\n" for i in range(2000)).encode())
