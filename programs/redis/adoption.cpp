@@ -39,7 +39,8 @@ std::vector<std::string> keys_to_adopt(const settings& given, const database& re
     if (given.existing != settings::adopt)
       throw std::runtime_error(
           fmt::format("Redis has the key '{}', which the module's folder does not know. Add 'existing adopt' "
-                      "if such keys were never shared, or 'existing discard' to delete them here, or choose "
+                      "and a 'data-dir' if such keys were never shared, or 'existing discard' to delete them "
+                      "here, or choose "
                       "a 'prefix' without them",
                       key));
     if (!can_share(redis, key))
