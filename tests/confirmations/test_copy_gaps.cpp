@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // What a node claims to have while it copies a peer, and afterwards.
+#include <hearsay/crdt/lww_map.hpp>
+
 #include "tests/confirmations/members.hpp"
 #include "transport/gossip/ledger/ledger.hpp"
 
@@ -137,6 +139,37 @@ TEST_CASE("the data of an interrupted copy reach a node without open objects, al
   all.run_for(1min);
   all.crash(0);
   CHECK(all.read(2, set) == token_set{1});
+}
+
+// A node sends the maps back that it has not opened, so each pass changes the objects of both.
+TEST_CASE("two members that copy large maps from each other both finish") {
+  using texts = hearsay::lww_map<int, std::string>;
+  const bool both_write = GENERATE(false, true);
+  members all(0, {.log_bytes = 0}, GENERATE(1U, 2U, 3U));
+  all.options.members->forget_after = 24h;
+  while (all.size() < 3) all.add(all.options);
+  all.run_for(5s);
+  const auto put = [&](std::size_t i, const std::string& name, int key) {
+    all[i].update(
+        all[i].open<texts>(name, all.now()),
+        [&](texts& each, auto& me) { each.put(me, key, std::string(1'000, '.')); }, all.now());
+  };
+  for (std::size_t i = 0; i < all.size(); ++i) all[i].open<texts>("prices", all.now());
+  put(0, "prices", 1);
+  REQUIRE(all.sync(0, 3));
+  all.cut({1});
+  for (const char* const name : {"a", "z0", "z1", "z2", "z3", "z4", "z5"}) {
+    for (int key = 0; key < 300; ++key, all.run_for(5ms)) {
+      put(0, name, key);
+      if (both_write) put(1, name + std::string("y"), key);
+    }
+  }
+  all.run_for(3min);
+  put(2, "prices", 1);
+  REQUIRE(all.sync(2, 2));
+  all.crash(2), all.churn(0, 100), all.heal(), all.run_for(10s);
+  CHECK(all[0].versions() == all[1].versions());
+  CHECK(all[1].stats().payload_in < 25'000'000);
 }
 
 }  // namespace confirmation_scenes::copy_gaps

@@ -62,8 +62,11 @@ bool comparison::others_relay(const peer& to, version_vector::entry has, instant
   return was_skipped && !one_way.contains(to.id) && with_.peers.known() >= one_way.size() + many_peers;
 }
 
-// A check lists only open objects and no erased names, and the batch of an erasure may be lost with its node.
 void comparison::on_fetch(peer& from, const fetch& body, instant now) {
+  if (partner() == from.id && from.id < with_.identity.id())
+    run_->yields_until = now + retry_min + 2 * with_.peers.wait_for(from);
+  // A check lists only open objects and no erased names, and the batch of an erasure may be lost with its
+  // node.
   if (body.checked == 0) return;
   const auto is_erased_here = [this](const question& each) {
     return each.object.era < with_.objects.era(each.object.name);
@@ -245,6 +248,10 @@ void comparison::proceed(instant now) {
     case phase::catching_up:
       return catch_up(now);
     case phase::pausing:
+      // Two nodes that copy from each other unsettle each other with each pass. So the one with the higher id
+      // lets the other one finish first.
+      my.retry = std::min(my.yields_until, my.progressed + std::max(last_wait, 4 * my.copy_time));
+      if (my.retry > now) return;
       if (my.passes == most_passes) return stop();
       enter(phase::asking);
       return pass(now);

@@ -167,6 +167,7 @@ class comparison {
     replica_id successor{};         // a peer that has offered a comparison in their place
     instant began{0};               // the current pass
     duration copy_time{0};          // from then until the last answer
+    instant yields_until{0};        // the peer is copying from this node, and goes first
   };
 
   void begin_all(const peer& with, bool lagging, instant now);
