@@ -251,13 +251,21 @@ TEST_CASE("an old machine does not undo a restore with a drop that is older than
   all.restart_with_data(2, all.options);
   all.write(2, set, 1), all.run_for(1s);
   const auto backup = all.disk_of(2).records();
-  all.crash(2);
+  all.cut({2});
+  if (GENERATE(false, true)) {  // a lone node takes the era over from the backup
+    gossip::options alone = all.options;
+    alone.seeds.clear();
+    all.restart(2, alone), all.run_for(1s);
+    REQUIRE(tokens::import(all[2], backup, all.now()).empty());
+  } else {
+    all.restart_with_data(2, all.options);
+  }
   for (const std::size_t i : {0U, 1U}) all.restart(i, all.options);
   all.run_for(10s);
   tokens::import(all[0], backup, all.now(), /*restores=*/true);
   all.write(0, set, 2);
   REQUIRE(all.sync(0, 2));
-  all.restart_with_data(2, all.options);
+  all.heal(), all[0].add_peer(members::name(2), all.now());
   all.run_for(1min);
   for (std::size_t i = 0; i < all.size(); ++i) CHECK(all.read(i, set) == token_set{1, 2});
 }

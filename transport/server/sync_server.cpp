@@ -1,7 +1,4 @@
 // SPDX-License-Identifier: BSL-1.0
-#include <filesystem>
-#include <system_error>
-
 #include <hearsay/dynamic/any_object.hpp>
 #include <hearsay/server.hpp>
 
@@ -59,13 +56,7 @@ void sync_server::revoke(const std::string& user) { transport::revoke_user(parts
 
 void sync_server::backup(const std::string& data_dir, const std::string& file) {
   const std::string original = transport::space_file::path_in(data_dir);
-  try {
-    transport::space_file::copy(original, file);
-  } catch (...) {
-    std::error_code ignored;
-    std::filesystem::remove(transport::space_file::draft_for(file), ignored);
-    throw;
-  }
+  transport::space_file::copy(original, file);
   transport::check_backup(original, file);
 }
 

@@ -70,7 +70,7 @@ bool surviving_writes::has_erased_after(const object_key& key, const erasure& ca
   const object_key here{key.name, 0, with_.objects.era(key.name)};
   const bool is_current = with_.flushes.has_erasure(here) ||
                           std::ranges::any_of(with_.written.runs_of(here), &records::run::current);
-  return is_current && own.made >= started_ && !own.restores &&
+  return is_current && own.made >= started_ && !own.restores && !own.adopts &&
          (cause.made < own.made || is_future(cause.made)) && overrules(key.name, key.era, cause);
 }
 
