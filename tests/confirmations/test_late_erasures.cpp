@@ -107,6 +107,32 @@ TEST_CASE("a drop with a fast clock undoes no later restore without an export") 
   if (!knows_restore) CHECK(all.import_file_of(1) == token_set{0, 1});
 }
 
+TEST_CASE("a job that drops an object before it has heard of its restore causes no export") {
+  members all;
+  tokens::import(all[0], all.disk_of(0).records(), all.now(), /*restores=*/true);
+  all.run_for(1h);
+  all.restart_without_disk(3, all.options);
+  all.erase(3);
+  all.meet();
+  REQUIRE(all.read(0).empty());
+  CHECK(all.exporters.empty());
+}
+
+TEST_CASE("a drop that its node repeats above a restore from a fast clock causes an export") {
+  members all;
+  const auto backup = all.disk_of(0).records();
+  all.cut({3}), all.restart_with_data(3, all.options), all.erase(3);
+  all.run_for(5min);
+  all.clock_of(2).offset = 3'600'000;
+  all.restart_with_data(2, all.options), all.run_for(5s);
+  tokens::import(all[2], backup, all.now(), /*restores=*/true);
+  all.run_for(1s), all.crash(2);
+  all.write(0, 1);
+  all.heal(), all.run_for(1min);
+  REQUIRE(all.read(0).empty());
+  CHECK(all.exporters == nodes{0, 1});
+}
+
 TEST_CASE("a confirmed write of a job counts at once") {
   const std::size_t size = GENERATE(10U, 20'000U);
   members all;

@@ -59,7 +59,8 @@ bool erased_names::enter_era(const object_key& key, replica_id by, instant now, 
   if (with_.survivors.has_erased_after(key, cause)) {
     // The erasure of this node is the later one, so it gets the later era, and keeps what was written since.
     const object_key again{key.name, 0, next_era(key.name, key.era, 0)};
-    const bytes own = describe({.made = with_.identity.wall()});
+    const erasure first = erasure::decode(erasure_of(with_.objects, key.name), here);
+    const bytes own = describe({.made = first.made, .follows = first.follows});
     begin_era(again, erasure{.adopts = true}, {}, now);
     remember(again, own);
     with_.flushes.erased(again, own, now);

@@ -76,8 +76,12 @@ void late_erasures::before_erasure(const object_table::row& ended, const erasure
   // Offline writes outlive an erasure from before the start of their process.
   if (loses_own || (times.offline_since != 0 && times.offline_since <= cause.made))
     latest = std::max(latest, times.offline_until);
+  // A job that erases before it has caught up means all that exists, and its erasure arrives at once.
+  const std::uint64_t wall = with_.identity.wall();
+  const bool is_prompt = cause.made <= wall + wall_clock::tolerance && wall <= cause.made + much_newer;
+  undoes_restore &= cause.caught_up || !is_prompt;
   // No write is from the future, although the clock may have been ahead.
-  if (undoes_restore || std::min(latest, with_.identity.wall()) > cause.made + much_newer)
+  if (undoes_restore || std::min(latest, wall) > cause.made + much_newer)
     with_.recorder->roll_back(ended.first);
 }
 
