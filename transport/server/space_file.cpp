@@ -314,7 +314,7 @@ bool space_file::is_intact(const std::string& path) try {
   return false;
 }
 
-void space_file::copy(const std::string& from, const std::string& to) {
+void space_file::copy(const std::string& from, const std::string& to, bool keeps_draft) {
   namespace fs = std::filesystem;
   if (!fs::exists(from)) throw std::runtime_error(fmt::format("there is no file {}", from));
   for (const std::string& each : {to, to + "-wal"}) {
@@ -328,6 +328,10 @@ void space_file::copy(const std::string& from, const std::string& to) {
   const int made = create_file(draft, O_RDWR);
   if (made < 0) refuse_file("create", draft);
   ::close(made);
+  const auto give_up = [&] {
+    std::error_code ignored;  // it would hide the cause
+    keeps_draft ? fs::resize_file(draft, 0, ignored) : void(fs::remove(draft, ignored));
+  };
   try {
     const sqlite_connection db = open_database(fs::absolute(from), SQLITE_OPEN_READONLY);
     sqlite3_busy_timeout(db.get(), reader_patience_ms);
@@ -340,8 +344,11 @@ void space_file::copy(const std::string& from, const std::string& to) {
     fs::rename(draft, to);
     sync_names(fs::path(draft).parent_path());
   } catch (const sqlite_error& error) {
-    fs::resize_file(draft, 0);
+    give_up();
     throw std::runtime_error(fmt::format("cannot copy {} to {}: {}", from, to, error.what()));
+  } catch (...) {
+    give_up();
+    throw;
   }
 }
 

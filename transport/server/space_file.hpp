@@ -34,7 +34,7 @@ struct changed_spaces {
 class space_file {
  public:
   static std::string path_in(const std::string& folder) { return folder + "/spaces.sqlite"; }
-  /// The name of a `copy` until it is whole. It stays if the copy fails, for `disk_store`.
+  /// The name of a `copy` until it is whole.
   static std::string draft_for(const std::string& path) { return path + ".part"; }
   /// Checks all pages of a file, which a server may be using.
   static bool is_intact(const std::string& path);
@@ -64,7 +64,8 @@ class space_file {
   bool is_gone() const;
 
   /// Checks a file, and copies it to a path at which there is none. Throws `std::runtime_error`.
-  static void copy(const std::string& from, const std::string& to);
+  /// If it fails, `keeps_draft` leaves an empty draft, beside which no server starts.
+  static void copy(const std::string& from, const std::string& to, bool keeps_draft);
 
  private:
   struct statements;

@@ -56,14 +56,14 @@ void sync_server::revoke(const std::string& user) { transport::revoke_user(parts
 
 void sync_server::backup(const std::string& data_dir, const std::string& file) {
   const std::string original = transport::space_file::path_in(data_dir);
-  transport::space_file::copy(original, file);
+  transport::space_file::copy(original, file, /*keeps_draft=*/false);
   transport::check_backup(original, file);
 }
 
 void sync_server::restore(const std::string& file, const std::string& data_dir) {
   const transport::data_folder locked(data_dir, false);
   const std::string restored = transport::space_file::path_in(locked.path());
-  transport::space_file::copy(file, restored);
+  transport::space_file::copy(file, restored, /*keeps_draft=*/true);
   transport::check_backup(file, restored);
 }
 
