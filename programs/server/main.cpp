@@ -133,13 +133,13 @@ void back_up(const std::string& folder, const std::string& file) {
   nlohmann::json status = nlohmann::json::object();
   try {
     status = nlohmann::json::parse(ask_server(folder).value_or("{}"));
-  } catch (const std::runtime_error&) {  // a stopped process, or that of another user
+  } catch (const std::exception&) {  // a stopped process, or that of another user
   }
-  if (status.value("saves", true) || status.value("partners", 0) == 0) return;
-  throw std::runtime_error(fmt::format(
-      "{} is written, but lacks what partners have confirmed since its server has been unable to save. Back "
-      "up a partner",
-      file));
+  if (status.value("saves", true)) return;
+  throw std::runtime_error(
+      fmt::format("{} is written, but its server is unable to save, so it lacks what any partner has "
+                  "confirmed since. Mend the disk, or back up a partner",
+                  file));
 }
 
 int print_status(const std::string& folder, bool as_json) {

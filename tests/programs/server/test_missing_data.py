@@ -222,6 +222,7 @@ def test_the_backup_of_a_follower_that_cannot_save_fails(site):
     node.counter("hits").add(1)
     node.sync(2, PATIENCE)
     until(lambda: "cannot save" in second.command("status").stdout)
+    first.kill()
     done = second.command("backup", site.folder / "after")
     assert done.returncode == 1 and "unable to save" in done.stderr and (site.folder / "after").exists()
 
