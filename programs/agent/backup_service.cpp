@@ -60,7 +60,7 @@ nlohmann::json preview(hearsay::node& node, const hearsay::node_options& options
     if (each.kind == hearsay::gossip::problem_kind::updates_set_aside &&
         std::ranges::count(report.objects, each.name, [](const auto& object) { return object.name; }) != 0)
       outcome["warnings"].push_back(fmt::format(
-          "a restore also erases writes to '{}' that the dry run cannot show: {}", each.name, each.text));
+          "a restore may also erase writes to '{}' that the dry run cannot show: {}", each.name, each.text));
   }
   return outcome;
 }
