@@ -136,6 +136,18 @@ TEST_CASE("a delta does not remove an entry that has ended only by the writer's 
   CHECK(both.there.read([](const sessions& all) { return all.contains(1); }));
 }
 
+// The same goes for an error, after which the object needs a gap.
+TEST_CASE("an expiry leaves the outcome of a merge that a reader has finished to the next step") {
+  gossip::replicated<set> here("x");
+  set elsewhere;
+  replica other;
+  const gossip::decoded_parts parts{here.decode(wire::encode(elsewhere.add(other, "a")), {})};
+  REQUIRE(here.try_turn()->merge(parts, 0, 0).unfinished);
+  REQUIRE(here.read([](const set& all) { return all.size(); }) == 1);
+  CHECK_FALSE(here.try_turn()->expire(2000).changed);
+  CHECK(here.try_turn()->merge({}, 0).changed);
+}
+
 // A node of version 0.2 merges each part as it arrives.
 TEST_CASE("the parts of a large delta have the new values before the removals of the old ones") {
   constexpr int keys = 20'000;

@@ -300,8 +300,10 @@ value_ptr object_state::difference(cursor& at, const strips& all, std::vector<st
 deadline object_state::next_deadline() const { return state_.next_deadline(); }
 
 object_state::merged object_state::expire(std::uint64_t wall) {
+  // A reader may have finished a merge, whose next step has to report any error.
+  merged of_merge = std::exchange(outcome_, {});
   expire_entries(wall);
-  return take_outcome();
+  return std::exchange(outcome_, std::move(of_merge));
 }
 
 void object_state::expire_entries(std::uint64_t wall) {
