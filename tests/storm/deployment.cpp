@@ -242,9 +242,15 @@ backup deployment::whole_export_from(process& at) {
   require(file.has_value(), "an export fails in a healthy deployment");
   // A job that is killed before it has met a disk stays a dead voter, which this operator does not forget.
   // And a node with an old disk can remember a dead member that all others have forgotten.
-  const auto has_dead_member = [this](const process& each) {
-    const auto dead = static_cast<std::size_t>(gossip::problem_kind::member_dead);
-    return each.node != nullptr && each.node->status(now()).problem_counts.at(dead) != 0;
+  // The worker of such a job does not say that it has no disk, and a dead leaf is no problem in a status.
+  const auto is_named_leaf = [&](const gossip::member_status& each) {
+    return each.leaf && each.state == "dead" && file->warning.find(each.name) != std::string::npos;
+  };
+  const auto has_dead_member = [&](const process& each) {
+    if (each.node == nullptr) return false;
+    const auto status = each.node->status(now());
+    return status.problem_counts.at(static_cast<std::size_t>(gossip::problem_kind::member_dead)) != 0 ||
+           std::ranges::any_of(status.members, is_named_leaf);
   };
   require(file->warning.empty() || std::ranges::any_of(processes, has_dead_member),
           "in a healthy deployment, " + file->warning);
