@@ -62,7 +62,7 @@ void cluster::run_with_fast_clock() {
 void cluster::copy_beside_early_write() {
   process &source = processes.front(), &copier = processes.at(1), &away = processes.at(2);
   if (options_.log_bytes > 40'000 || !source.opens || !copier.opens || !away.opens) return;
-  const duration error = 20min + draw.up_to(10min);
+  const duration error = 8min + draw.up_to(4min);
   const bool is_slow = draw.one_in(2);
   const auto set = [&](process& at, const char* key, const json& value) {
     open(at, ballast_).apply({{"do", "set"}, {"key", key}, {"value", value}}, now());
