@@ -223,10 +223,13 @@ TEST_CASE("batches of others that a node sends again from its disk outlive no er
   all.disk_of(2).damage(first);  // so that the second batch has no predecessor
   all[0].erase(tokens::names[set], all.now());
   all.run_for(1s);
-  all.restart_with_data(2, all.options);
+  all.cut({2}), all.restart_with_data(2, all.options);
   REQUIRE(all.read(2, set) == token_set{1});
-  all.run_for(10s);
+  const bool writes_offline = GENERATE(false, true);
+  if (writes_offline) all.write(2, set, 2), all.run_for(1s), all.restart_with_data(2, all.options);
+  all.heal(), all.run_for(10s);
   CHECK(all.read(0, set).empty());
+  if (writes_offline) CHECK_THAT(all.discarded(2), Contains("set"));
 }
 
 TEST_CASE("the reset of a counter that outlives an erasure brings back no count that arrived after it") {

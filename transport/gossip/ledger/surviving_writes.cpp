@@ -86,9 +86,10 @@ bool surviving_writes::collect(const object_key& key, own_writes::to_object& min
     }
     const sight seen = sight_of(each, cause);
     const auto process = offline_.find(each.origin);
-    const bool outlives = each.current
-                              ? into.outlive
-                              : !seen.some && process != offline_.end() && is_later(process->second, cause);
+    // Before its first offline write, a process has only sent the batches of others again.
+    const bool is_offline = process != offline_.end() && each.first >= process->second.first;
+    const bool outlives =
+        each.current ? into.outlive : !seen.some && is_offline && is_later(process->second.started, cause);
     causal_context batches;
     batches.insert(each.origin, {each.first, each.last});
     auto parts = outlives ? with_.logged.parts_of(key, batches) : std::nullopt;
@@ -171,7 +172,7 @@ void surviving_writes::restore(const records::content& found,
                                std::map<object_key, own_writes::to_object> written) {
   for (const auto& [origin, sequence] : with_.origins.versions().entries()) stored_origins_.insert(origin);
   for (const auto& [origin, process] : found.offline)
-    offline_[origin] = std::min(process.started, with_.identity.wall());
+    offline_[origin] = {std::min(process.started, with_.identity.wall()), process.first};
   for (const auto& [key, time] : found.own_since) {
     if (with_.objects.find(key) == nullptr) continue;
     with_.objects.at(key).own_since = time;

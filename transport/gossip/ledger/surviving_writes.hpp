@@ -82,7 +82,7 @@ class surviving_writes {
 
   const needs with_;
   std::vector<std::vector<object_delta>> to_repeat_;
-  std::map<replica_id, std::uint64_t> offline_;  // see `records::offline_process`
+  std::map<replica_id, records::offline_process> offline_;
   const std::uint64_t started_ = with_.identity.wall();
   std::set<replica_id> stored_origins_;  // in the version vector of the earlier processes
   bool has_own_objects_ = false;         // of these; see `object_table::entry::own_since`
