@@ -23,7 +23,10 @@ void rejoining::on_hello(const peer& from, const hello& body) {
 }
 
 void rejoining::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
-  if (!done() && from.id == keeper_ && (!goal_ || goal_->is_outdated_by(theirs))) goal_.emplace(theirs);
+  if (done() || from.id != keeper_) return;
+  // The goal may list origins that the keeper has since dropped for a fold, which the goal has, too.
+  if (with_.goals.is_own(theirs)) theirs = {};
+  if (!goal_ || goal_->is_outdated_by(theirs)) goal_.emplace(theirs);
 }
 
 void rejoining::tick(instant now) {
