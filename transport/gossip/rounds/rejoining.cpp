@@ -10,10 +10,14 @@ namespace hearsay::gossip {
 
 void rejoining::begin(instant now) {
   if (!role_rules(with_.options).catches_up_after_keeper) return;
+  forget_answer();
+  next_ = now;
+}
+
+void rejoining::forget_answer() {
   asked_at_ = with_.identity.wall();
   keeper_ = {};
   goal_.reset();
-  next_ = now;
 }
 
 void rejoining::on_hello(const peer& from, const hello& body) {
@@ -24,9 +28,11 @@ void rejoining::on_hello(const peer& from, const hello& body) {
 
 void rejoining::on_vector(const peer& from, std::span<const version_vector::entry> theirs) {
   if (done() || from.id != keeper_) return;
-  // The goal may list origins that the keeper has since dropped for a fold, which the goal has, too.
-  if (with_.goals.is_own(theirs)) theirs = {};
-  if (!goal_ || goal_->is_outdated_by(theirs)) goal_.emplace(theirs);
+  if (!goal_) return void(goal_.emplace(theirs));
+  // The goal may list origins that the keeper has since dropped for a fold. But this vector can also be an
+  // old one that the goal has overtaken, so only a new question can replace the goal.
+  if ((goal_->is_outdated_by(theirs) || with_.goals.is_own(theirs)) && !with_.goals.reach(*goal_))
+    forget_answer();
 }
 
 void rejoining::tick(instant now) {

@@ -40,6 +40,8 @@ class rejoining {
   bool done() const { return next_ == instant::max(); }
 
  private:
+  void forget_answer();
+
   const needs with_;
   std::uint64_t asked_at_ = 0;  // the answer repeats it
   replica_id keeper_{};         // once it has answered
