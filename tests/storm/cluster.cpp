@@ -247,7 +247,14 @@ bool cluster::has_left_for_good(const process& at) const {
 copies cluster::sources_of_export(const process&) {
   copies found;
   for (const process& each : processes) {
-    if (each.lasting && each.disk != 0 && !has_left_for_good(each)) found.insert(each.disk);
+    // A node that is no seed belongs to the cluster once another one has heard of it.
+    const auto knows_it = [&](const process& other) {
+      return &other != &each && other.node != nullptr &&
+             other.node->known_members().by_name().contains(each.name);
+    };
+    const bool belongs = has_settled || !named_ || each.number < options_.seeds.size() ||
+                         std::ranges::any_of(processes, knows_it);
+    if (each.lasting && each.disk != 0 && belongs && !has_left_for_good(each)) found.insert(each.disk);
   }
   return found;
 }

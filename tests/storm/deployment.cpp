@@ -220,6 +220,7 @@ std::optional<backup> deployment::export_from(process& at) {
   note(at.name, "exports");
   const storm::judge at_the_call = judge;
   const moment taken = judge.now();
+  const copies members = sources_of_export(at);
   at.node->flush(now());
   gossip::export_wait waiting = at.node->prepare_export(now());
   // Like a node, this also looks while nothing happens.
@@ -229,7 +230,8 @@ std::optional<backup> deployment::export_from(process& at) {
   const backup made{records_of(at), at.disk, taken, at.space, waiting.warning()};
   if (!made.warning.empty()) note(at.name, "warns of its export", made.warning);
   copies sources{at.disk};
-  if (made.warning.empty()) sources.merge(sources_of_export(at));
+  if (made.warning.empty())
+    std::ranges::set_intersection(members, sources_of_export(at), std::inserter(sources, sources.end()));
   for (const subject* each : subjects_of(at.space)) {
     const view shown = view_in(made, *each);
     for (const copy which : sources) at_the_call.check_copy(each->label(), shown, which);
