@@ -172,4 +172,38 @@ TEST_CASE("two members that copy large maps from each other both finish") {
   CHECK(all[1].stats().payload_in < 25'000'000);
 }
 
+// Each member has opened only its own maps, so it keeps the others as the parts in which they have arrived.
+TEST_CASE("members that were all apart copy from each other over slow links, and finish", "[long]") {
+  using texts = hearsay::lww_map<int, std::string>;
+  constexpr std::size_t count = 5, maps = 4 * count;
+  constexpr int keys = 200;
+  members all(count, {.log_bytes = 100'000}, GENERATE(1U, 2U));
+  const auto link_all = [&](const sim::link& how) {
+    for (std::size_t i = 0; i < count * count; ++i) all.set(i / count, i % count, how);
+  };
+  const auto open = [&](std::size_t i, std::size_t which) {
+    return all[i].open<texts>(std::to_string(which), all.now());
+  };
+  link_all({.loss = 1});
+  for (int key = 0; key < keys; ++key, all.run_for(5ms)) {
+    const auto put = [&](texts& each, auto& me) { each.put(me, key, std::string(1'000, '.')); };
+    for (std::size_t i = 0; i < maps; ++i) all[i % count].update(open(i % count, i), put, all.now());
+  }
+  all.run_for(3min);
+  link_all({.bytes_per_second = 128 << 10});
+  const auto agree = [&] {
+    for (std::size_t i = 1; i < count; ++i) {
+      if (all[i].versions() != all[0].versions()) return false;
+    }
+    return true;
+  };
+  REQUIRE(all.run_until(all.now() + 15min, agree));
+  CHECK(all[0].objects().set_aside_bytes() < maps * keys * 1'000);  // no map twice
+  for (std::size_t i = 0; i < count * maps; ++i) {
+    const auto copy = open(i % count, i / count);
+    all.run_for(100ms);
+    CHECK(copy->read([](const texts& each) { return each.size(); }) == keys);
+  }
+}
+
 }  // namespace confirmation_scenes::copy_gaps

@@ -237,6 +237,7 @@ TEST_CASE("a node waits for a judge that compares with another one for a long ti
   absence all(true, 3, 600, {1, 2});
   all.set(1, 0, {.latency_min = 20ms, .latency_max = 20ms, .bytes_per_second = 30'000});
   all.heal();
+  all.cut(1, 2), all.cut(2, 1);  // or node 2 might copy from the node that has missed the erasure, too
   all.restart_away(false);
   REQUIRE(all.run_until(all.now() + 2min, [&] { return all.has_note(); }));
   all.run_for(2s);

@@ -90,12 +90,13 @@ void check(const fetch& body) {
 /// it was the last one.
 class answers::finding {
  public:
-  /// The parts get `room` bytes, or `most` if they cannot be divided among several answers.
+  /// The parts get `room` bytes, or `most` if they cannot be divided among several answers. Each has about
+  /// `part_size`.
   /// `wall` is the asker's clock. It can receive no part that is larger than `largest`. Entries that have
   /// ended after the time `trusted` stay hidden even from an asker with the same wrong clock. So do all that
   /// are unconfirmed, if the node `is_unsure` of the time.
   finding(question asked, bool with_early, std::uint64_t wall, std::uint64_t trusted, bool is_unsure,
-          std::size_t room, std::size_t most, std::size_t largest)
+          std::size_t room, std::size_t part_size, std::size_t most, std::size_t largest)
       : asked_(std::move(asked)),
         made_{.object = asked_.object},
         early_(asked_.early.value_or(0)),
@@ -104,6 +105,7 @@ class answers::finding {
         ended_(std::min(wall, trusted)),
         shown_(is_unsure ? 0 : ended_),
         room_(room),
+        part_size_(part_size),
         most_(most),
         largest_(largest),
         tallies_(asked_.sums.size()) {}
@@ -229,11 +231,13 @@ class answers::finding {
     if (first && state.empty()) return true;
     if (first) made_.next = asked_.open ? asked_.at : cursor();
     const bool from_start = made_.next == cursor();
-    if (const auto part = state.part(made_.next, std::min(part_bytes, room_), asked_.seen, shown_)) {
+    if (const auto part = state.part(made_.next, part_size_, asked_.seen, shown_)) {
       if (from_start && made_.next.end) made_.has = piece::extent::whole;
       add(std::move(type.encode(*part).front()));
     }
-    return made_.next.end || room_ == 0;
+    // No part is cut to fit the rest of the room. Equal states then give equal parts, and a node that has not
+    // opened the object can tell that it has them already.
+    return made_.next.end || room_ < part_size_;
   }
 
   bool subtract_sums(const object_state& state, const cutoffs& expired) {
@@ -262,7 +266,7 @@ class answers::finding {
   std::uint64_t ended_;  // the asker does not miss the entries that have ended until this time
   std::uint64_t shown_;  // and may learn of those until this one
   bool ended_early_ = false;
-  std::size_t room_, most_, largest_;
+  std::size_t room_, part_size_, most_, largest_;
   std::vector<strips::tally> tallies_;
   cursor summed_;                             // how far `tallies_` are
   cursor at_;                                 // how far the parts are
@@ -278,7 +282,8 @@ class answers::draft {
         asker_(asker),
         asked_(std::move(asked)),
         trusted_(with.peers.trusted_time(with.identity.wall(), now)),
-        room_(std::min(with_.options.chunk_bytes, asked_.demand.bytes())) {
+        room_(std::min(with_.options.chunk_bytes, asked_.demand.bytes())),
+        part_size_(std::min(part_bytes, room_)) {
     if (!asked_.claims) return;
     made.claims = claims_of(with_);
     made.unlisted = with_.objects.missing(gaps::unlisted());
@@ -299,7 +304,7 @@ class answers::draft {
       // A client takes the time of its server in any case.
       const bool is_unsure =
           !with_.retention.is_clock_confirmed() && !role_rules(with_.options).has_only_attached_peers;
-      current_.emplace(std::move(*next), asked_.early, asked_.time, trusted_, is_unsure, room_,
+      current_.emplace(std::move(*next), asked_.early, asked_.time, trusted_, is_unsure, room_, part_size_,
                        with_.options.wire.frame_bytes / 4, largest_part());
     }
     try {
@@ -359,14 +364,16 @@ class answers::draft {
     const std::size_t names = found.object.name.size() + found.type_name.size();
     const std::size_t receipts = found.receipts ? encoded_bytes(found.receipts->receipts) : 0;
     room_ -= std::min(room_, piece_overhead + names + receipts + payload(found));
+    if (!found.next.end && room_ < part_size_) room_ = 0;  // or each further object would add a part
     made.pieces.push_back(std::move(found));
   }
 
   const needs& with_;
   replica_id asker_;
   fetch asked_;
-  std::uint64_t trusted_;     // see `peer_table::trusted_time`
-  std::size_t room_;          // bytes that the answer may still have
+  std::uint64_t trusted_;  // see `peer_table::trusted_time`
+  std::size_t room_;       // bytes that the answer may still have
+  std::size_t part_size_;
   std::size_t answered_ = 0;  // questions
   object_key done_;           // the last object that the answer covers
   std::optional<finding> current_;

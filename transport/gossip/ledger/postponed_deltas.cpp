@@ -62,14 +62,18 @@ bool postponed_deltas::keep_snapshot(object_table::row* to, delta_parts parts, c
     if (!from.contains(each)) {
       keeps_batches |= each.batch == dot() && !each.is_receipt() && !snapshot.parts.receipt.empty();
     } else if (!keeps_batches || each.batch == dot()) {
-      replaced.insert(each.number);
+      // An equal snapshot stays in its place, and the new one is then a duplicate.
+      if (each.parts.encoded != snapshot.parts.encoded || each.parts.receipt != snapshot.parts.receipt)
+        replaced.insert(each.number);
       freed += each.memory();
     }
   }
   if (snapshot.memory() > freed &&
       with_.objects.set_aside_bytes() - freed + snapshot.memory() > unopened_limit())
     return false;
-  std::vector<set_aside_delta> before = with_.objects.take_waiting(to);
+  // Peers that are copying the deltas begin again if these are set aside anew.
+  std::vector<set_aside_delta> before;
+  if (!replaced.empty()) before = with_.objects.take_waiting(to);
   // In the place of the first delta that goes. A later receipt may cover the entries of that delta. An
   // earlier one may be all that is left of an erase which the peer has missed.
   const auto goes = [&](const set_aside_delta& each) { return replaced.contains(each.number); };
