@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 //
 // Which members count in a majority, and for `leave`.
+#include <hearsay/crdt/lww_map.hpp>
+
 #include "tests/confirmations/members.hpp"
 #include "transport/membership/votes.hpp"
 
@@ -275,6 +277,38 @@ TEST_CASE("a job gets the larger majority of members that have restarted") {
   all.crash(2);
   all.write(job, set, 1);
   CHECK_FALSE(all.has_majority(job));
+}
+
+// Nodes 0 and 1 have confirmed an erasure that node 2 has missed. Then node 0 gets an empty disk.
+TEST_CASE("a member that is getting its first copy makes no majority with one that has missed an erasure") {
+  const std::size_t source = GENERATE(1U, 2U);
+  CAPTURE(source);
+  members all(3, {.log_bytes = 20'000});
+  all.options.seeds = {members::name(source)};
+  all.write(1, map, 1);
+  const auto ballast = all[1].open<hearsay::lww_map<int, std::string>>("ballast", all.now());
+  for (int key = 0; key < 200; ++key, all.run_for(5ms))
+    all[1].update(
+        ballast, [&](auto& each, auto& me) { each.put(me, key, std::string(1'000, '.')); }, all.now());
+  REQUIRE(all.sync(1, 3));
+  all.read(2, map);
+  all.cut({2});
+  all[1].erase(tokens::names.at(map), all.now());
+  REQUIRE(all.sync(1, gossip::copy_count::majority));
+
+  all.crash(0), all.heal();
+  all.cut(1, 2), all.cut(2, 1);
+  for (const std::size_t from : {1U, 2U}) all.set(from, 0, {.bytes_per_second = 8'000});
+  if (source == 2) all.cut(1, 0);
+  all.restart(0, all.options), all.run_for(5s);
+  all.write(2, map, 2);
+  const auto count = all[2].sync(gossip::copy_count::majority, all.now());
+  all.run_for(10s);
+  REQUIRE_FALSE(all[0].caught_up());
+  CHECK_FALSE(count->enough);
+  all.heal(), all.run_for(2min);
+  CHECK_FALSE(count->enough);
+  CHECK_FALSE(count->discarded.empty());
 }
 
 }  // namespace confirmation_scenes::votes

@@ -98,6 +98,7 @@ class cluster : public deployment {
   void erase_late();
   void restore_beside_paused_members();
   void restore_after_fast_drop();
+  void write_beside_new_member();
   void erase_with_wrong_clock(const std::function<void()>& meanwhile);
   void run_with_fast_clock();
   void copy_beside_early_write();

@@ -120,6 +120,37 @@ void cluster::restore_after_fast_drop() {
   settle();
 }
 
+// Two machines confirm a drop, and one of them is replaced. It copies slowly from the third one, which has
+// missed the drop.
+void cluster::write_beside_new_member() {
+  process &eraser = processes.front(), &witness = processes.at(1), &writer = processes.at(2);
+  if (!eraser.opens || !writer.opens) return;
+  const subject orders{"", fmt::format("orders {}", now() / 1ms), make_workload("map")};
+  constexpr std::size_t bytes = 60'000;
+  add_ballast(writer, bytes);
+  open(writer, orders);
+  settle();
+  for (process& each : processes) {
+    if (!each.lasting) kill(each);
+  }
+  isolate(writer);
+  eraser.node->erase(orders.name, now());
+  require(sync(eraser, majority, 1min).has_value(), "two of three machines are no majority");
+
+  note(writer.name, "writes beside a new member");
+  replace(eraser);
+  isolate(witness);
+  network.set({.bytes_per_second = bytes / 10});
+  start(eraser);
+  run(draw.up_to(3s));
+  open(writer, orders).apply({{"do", "set"}, {"key", "late"}, {"value", ""}}, now());
+  const bool is_confirmed = sync(writer, majority, 3s).has_value();
+  require(!is_confirmed || eraser.node->caught_up(), "a new member confirms a write that a drop will erase");
+  heal();
+  add_ballast(writer, 0);  // a node without users may have no room for it beside the workloads
+  settle();
+}
+
 // When that process has ended, new ones have to write as if nothing had happened.
 void cluster::erase_with_wrong_clock(const std::function<void()>& meanwhile) {
   constexpr std::array<duration, 5> errors{-24h, -1h, 1h, 24h, 365 * 24h};

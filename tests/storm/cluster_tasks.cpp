@@ -221,6 +221,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (destroys && has_three_disks() && draw.one_in(3)) copy_beside_early_write();
   if (has_three_disks() && draw.one_in(4)) restore_beside_paused_members();
   if (destroys && has_three_disks() && draw.one_in(4)) restore_after_fast_drop();
+  if (destroys && has_three_disks() && draw.one_in(4)) write_beside_new_member();
   if (has_three_disks() && draw.one_in(4)) run_pool_in_outage();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {

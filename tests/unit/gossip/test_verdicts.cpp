@@ -12,6 +12,8 @@ TEST_CASE("sync counts only the copies that last") {
   const other leaf{.id = {4}, .holds = true, .abstains = true};
   const other leaving{.id = {5}, .holds = true, .leaving = true};
   const other of_three{.id = {6}, .holds = true, .voters = 3}, of_four{.id = {7}, .holds = true, .voters = 4};
+  const other eve{.id = {8}, .name = "eve", .holds = true, .is_new = true};
+  const other joe{.id = {9}, .name = "joe", .holds = true, .is_new = true};
   const struct {
     const char* name;
     sync_facts facts;
@@ -31,6 +33,13 @@ TEST_CASE("sync counts only the copies that last") {
       {"nor has this leaf", {.voters = 3, .saved = true, .abstains = true, .others = {ann}}, false},
       {"more voters, same majority", {.voters = 2, .saved = true, .others = {of_three}}, true},
       {"a larger majority", {.voters = 3, .saved = true, .others = {of_four}}, false, 0, 1},
+      {"a replaced member", {.voters = 3, .saved = true, .others = {eve, behind}}, false, 1, 1},
+      {"this node is replaced", {.voters = 3, .saved = true, .others = {ann}, .is_new = true}, false},
+      {"two new members", {.voters = 5, .saved = true, .others = {eve, joe}}, false, 0, 2},
+      {"beside most old ones", {.voters = 4, .saved = true, .others = {eve, ann}}, true},
+      {"the second member", {.voters = 2, .saved = true, .others = {eve}}, true},
+      {"all are new", {.voters = 2, .saved = true, .others = {eve}, .is_new = true}, true},
+      {"a new member is a copy", {.copies = 2, .saved = true, .others = {eve}}, true},
       {"a number needs no majority", {.copies = 2, .saved = true, .others = {of_four}}, true},
   };
   for (const auto& each : cases) {

@@ -49,6 +49,7 @@ sync_facts delivery::facts_of_sync(const sync_terms& terms, const mark* own) con
     return is;
   }
   is.abstains = !with_.members.has_vote();
+  is.is_new = with_.standings.own().is_new();
   const bool vote = terms.copies == copy_count::majority;
   const voter_count listed = vote ? with_.group->voters() : voter_count();
   if (vote)
@@ -71,7 +72,7 @@ sync_facts delivery::facts_of_sync(const sync_terms& terms, const mark* own) con
     is.others.push_back({who, blind ? with_.peers.find(who)->endpoint : each->profile.name,
                          with_.holders.holds(who, *own), is_leaf || with_.members.is_transient(who),
                          known.leaving == true, voters,
-                         is_job && is_leaf && known.said.told && !known.said.has_disk});
+                         is_job && is_leaf && known.said.told && !known.said.has_disk, known.said.is_new()});
   }
   return is;
 }

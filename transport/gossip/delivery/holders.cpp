@@ -197,7 +197,9 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   }
   known.leaving = body.leaving;
   known.voters = body.voters;
-  known.said = standing::in(body.standing);
+  // Its first copy may have brought erasures of the objects about which it was asked before.
+  const bool has_learned =
+      std::exchange(known.said, standing::in(body.standing)).is_new() && !known.said.is_new();
   known.cannot_save = (body.standing & hello::cannot_save) != 0 || known.status_fails == true;
   all &= !known.cannot_save;
   // Nobody knows the deadlines of the entries that the holder waits for. A node that lacks them, too, cannot
@@ -212,7 +214,8 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   for (std::size_t i = 0; i < body.erased.size(); ++i)
     followed &=
         follow_era(body.erased[i], i < body.erasures.size() ? body.erasures[i] : bytes(), body.holder, now);
-  if (!followed) {
+  if (has_learned) known.checked = 0;
+  if (!followed || has_learned) {
     known.check.reset();
     all = false;
   } else if (!known.check->ends) {

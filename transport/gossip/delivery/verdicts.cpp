@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cassert>
+#include <iterator>
 #include <set>
 
 namespace hearsay::gossip {
@@ -15,6 +16,7 @@ sync_verdict count_holders(const sync_facts& is, std::size_t voters) {
   copy_count& count = verdict.count;
   count.own = is.saved && is.stays && !(vote && is.abstains) ? 1 : 0;
   std::set<std::string_view> names;  // a member that has restarted has two ids for a moment, but one disk
+  std::vector<replica_id> newcomers;
   // Or a job would take its own workers for the copies that outlive it.
   const bool counts_workers = std::ranges::any_of(is.others, [](const sync_facts::other& each) {
     return each.holds && !each.leaving && !each.is_worker;
@@ -26,9 +28,16 @@ sync_verdict count_holders(const sync_facts& is, std::size_t voters) {
     } else if (vote && each.voters >= 2 * count.wanted) {
       verdict.disagreeing.push_back(each.id);
     } else if (names.insert(each.name).second) {
-      count.others.push_back(each.id);
+      (vote && each.is_new ? newcomers : count.others).push_back(each.id);
     }
   }
+  // Suppose that A and B have confirmed an erasure, and A gets an empty disk. If A and C were a majority now,
+  // they would confirm a write to the erased object. So new members count only beside a majority of the rest.
+  const std::size_t own_new = vote && is.is_new ? count.own : 0;
+  const std::size_t rest = voters - std::min(voters, newcomers.size() + own_new);
+  const bool counts_new = rest == 0 || count.own - own_new + count.others.size() > rest / 2;
+  std::ranges::copy(newcomers, std::back_inserter(counts_new ? count.others : verdict.disagreeing));
+  if (!counts_new) count.own -= own_new;
   count.enough = is.saved && count.own + count.others.size() >= count.wanted;
   return verdict;
 }

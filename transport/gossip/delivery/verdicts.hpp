@@ -23,6 +23,7 @@ struct sync_facts {
     bool leaving = false;
     std::size_t voters = 0;  ///< its own count of the voters
     bool is_worker = false;  ///< it may be a child process of this job, and end with it
+    bool is_new = false;     ///< see `standing::is_new`
   };
   std::size_t copies = copy_count::majority;  ///< what the caller has asked for
   std::size_t voters = 0;
@@ -30,11 +31,13 @@ struct sync_facts {
   bool stays = true;   ///< see `ending::stays`
   bool abstains = false;
   std::vector<other> others{};
+  bool is_new = false;
 };
 struct sync_verdict {
   copy_count count;
-  std::vector<replica_id> lacking{};      ///< the nodes that would count if they had the updates
-  std::vector<replica_id> disagreeing{};  ///< the nodes that have them, but expect a larger majority
+  std::vector<replica_id> lacking{};  ///< the nodes that would count if they had the updates
+  std::vector<replica_id>
+      disagreeing{};  ///< the nodes that have them, but are new or expect a larger majority
 };
 sync_verdict judge_sync(const sync_facts& is);
 

@@ -33,6 +33,9 @@ struct standing {
   /// True if the node has had the data of its cluster at some time.
   bool has_data() const { return caught_up || once_caught_up; }
 
+  /// True if the node is still getting its first copy, so that it may know of no erasure.
+  bool is_new() const { return told && !has_data() && !settled; }
+
   /// True if the node at this endpoint has no disk, and either abstains or only dials out.
   bool is_job(std::string_view endpoint) const {
     return told && !has_disk && (abstains || endpoint.starts_with("out:"));
