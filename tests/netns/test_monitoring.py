@@ -8,7 +8,7 @@ import pathlib
 import signal
 import subprocess
 
-from hosts import main, sh, site, skip_unless, small_disk, start_member, together, until
+from hosts import SECRET, main, sh, site, skip_unless, slow, small_disk, start_member, together, until
 
 SOURCE = pathlib.Path(__file__).resolve().parents[2]
 RULES = SOURCE / "packaging/prometheus/alerts.yml"
@@ -235,6 +235,24 @@ def test_names_stay_on_the_machine_and_series_are_bounded():
     alpha.stop()
     start(alpha, "--show-names")
     assert "customers" in get(beta, "/", at=alpha.address)[1]
+
+
+def test_a_command_on_a_shared_folder_shows_a_lag_from_before_its_start():
+    alpha, beta = site("alpha", "beta")
+    alpha.start("--shared-dir", "data", "--name", "alpha", "--seed", "tcp://192.0.2.2:7400", HEARSAY_SECRET=SECRET)
+    start_member(beta)
+    until(lambda: alpha("incr", "visits", "--wait", "majority") is not None)
+    slow(alpha, "wan", "256kbit")
+    for number in range(150):
+        alpha("put", "orders", number, os.urandom(30_000).hex())
+
+    def lags_of_problems():
+        command = [*alpha.enter, alpha.program, "--json", "--shared-dir", alpha.folder / "data", "status"]
+        found = json.loads(subprocess.run(command, capture_output=True, env={**os.environ, "HEARSAY_SECRET": SECRET}).stdout)
+        late = {each["name"] for each in found["problems"] if each["kind"] == "member_behind"}
+        return {each["name"]: each["lag_seconds"] >= 30 for each in found["members"] if each["name"] in late}
+
+    until(lags_of_problems, {"beta": True})
 
 
 def test_the_agent_ends_when_its_node_has_failed():

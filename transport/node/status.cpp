@@ -13,7 +13,9 @@
 #include <hearsay/node/node.hpp>
 #include <hearsay/version.hpp>
 
+#include "transport/gossip/status/lag.hpp"
 #include "transport/node/file_waits.hpp"
+#include "transport/node/folder/folder_keeper.hpp"
 #include "transport/node/roles/node_role.hpp"
 #include "transport/system/system.hpp"
 
@@ -63,6 +65,17 @@ std::size_t files_left_in(const std::string& folder) try {
   return count;
 } catch (const std::filesystem::filesystem_error&) {  // what cannot be read may have files
   return 1;
+}
+
+// A process knows only since when it has had an update itself, and may have just started.
+void add_keepers_lag(node_status& to, const std::string& folder) {
+  const auto note = transport::keeper_note::read(folder);
+  if (!note) return;
+  const gossip::duration lag = std::chrono::seconds(note->lag_seconds);
+  const auto row = std::ranges::find(to.members, note->late_member, &gossip::member_status::name);
+  if (row == to.members.end() || row->state != "alive" || row->lag >= lag) return;
+  if (row->lag < gossip::long_lag) to.add(gossip::long_lag_of(row->name, lag));
+  row->lag = lag;
 }
 
 void add_storage_problems(node_status& to) {
@@ -115,6 +128,7 @@ node_status node::status(time_limit patience) const {
     static_cast<gossip::engine_status&>(all) = engine.status(transport::steady_now());
   });
   for (auto& each : role_->problems()) all.add(std::move(each));
+  if (role_->shared() != nullptr) add_keepers_lag(all, role_->folder());
   all.name = role_->name();
   all.id = id();
   all.endpoint = endpoint();

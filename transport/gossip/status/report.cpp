@@ -11,13 +11,13 @@
 #include <utility>
 
 #include "transport/gossip/peers/own_keeper.hpp"
+#include "transport/gossip/status/lag.hpp"
 #include "transport/membership/votes.hpp"
 
 namespace hearsay::gossip {
 namespace {
 
 constexpr duration answer_time = std::chrono::milliseconds(200);  // a more recent question may be on its way
-constexpr duration long_lag = std::chrono::seconds(30);
 constexpr duration on_their_way = std::chrono::seconds(1);
 constexpr duration time_to_die = std::chrono::seconds(10);  // from the last answer of a member, at most
 
@@ -181,9 +181,7 @@ class member_report {
       if (is_elsewhere && !known.cannot_save && !known.incomplete && !may_have_ended(who, row.endpoint))
         shared_until_ = std::max(shared_until_, known.complete_until);
       if (known.cannot_save) tell(problem_kind::member_behind, row.name, "it cannot save updates");
-      if (!known.cannot_save && known.lag >= long_lag)
-        tell(problem_kind::member_behind, row.name,
-             fmt::format("it lacks the updates of {} s", whole_seconds(known.lag)));
+      if (!known.cannot_save && known.lag >= long_lag) to_.add(long_lag_of(row.name, known.lag));
     } else {
       const auto lost = lost_.find(row.name);
       const duration dead_for = lost == lost_.end() ? duration{0} : lost->second.dead_for;

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "transport/gossip/peers/own_keeper.hpp"
+#include "transport/gossip/status/lag.hpp"
 #include "transport/node/checked_options.hpp"
 #include "transport/zmq/endpoint.hpp"
 
@@ -21,6 +22,10 @@ constexpr const char* note_name = "keeper";
 // Not empty, so that the file keeps its block. The next keeper may find the disk full.
 constexpr std::string_view no_note = "\n";
 
+bool has_met_others(const gossip::engine& keeper) {
+  return keeper.peers().latest(std::not_fn(gossip::is_own_process)) != nullptr;
+}
+
 }  // namespace
 
 std::optional<keeper_note> keeper_note::read(const std::filesystem::path& folder) {
@@ -30,6 +35,7 @@ std::optional<keeper_note> keeper_note::read(const std::filesystem::path& folder
   if (!text) return std::nullopt;
   text >> std::quoted(found.socket) >> std::quoted(found.silent_seed);  // since version 0.5
   if (std::string seed; text >> std::quoted(seed)) found.reached_seed = seed;
+  text >> std::quoted(found.late_member) >> found.lag_seconds;
   return found;
 }
 
@@ -134,21 +140,29 @@ void folder_keeper::await_added_seeds() {
   if (taken_.empty() || left <= gossip::duration::zero()) return;
   running_->mail().wait_for(left, [this] {
     bool has_met = false;
-    running_->run([&](const gossip::engine& engine) {
-      has_met = engine.peers().latest(std::not_fn(gossip::is_own_process)) != nullptr;
-    });
+    running_->run([&](const gossip::engine& engine) { has_met = has_met_others(engine); });
     return has_met;
   });
 }
 
-// Only the keeper dials the seeds, but the operator asks some process.
-void folder_keeper::look_at_seeds() {
-  if ((!folder_.has_seeds() && taken_.empty()) || steady_now() < next_look_) return;
+// Only the keeper dials the seeds, and knows for how long the folder has had an update. But the operator asks
+// some process, which may have just started.
+void folder_keeper::look_at_cluster() {
+  static constexpr std::int64_t lag_step = 10;  // seconds, so that the note rarely changes
+  if (steady_now() < next_look_) return;
   next_look_ = steady_now() + std::chrono::seconds(1);
+  late_member_.clear(), lag_seconds_ = 0;
   running_->run([this](gossip::engine& engine) {
-    const auto all = engine.status(steady_now()).problems;
-    const auto found = std::ranges::find(all, gossip::problem_kind::seed_silent, &gossip::diagnosis::kind);
-    silent_seed_ = found != all.end() ? found->name + ": " + found->text : refused_seed_;
+    if (!folder_.has_seeds() && taken_.empty() && !has_met_others(engine)) return;
+    const gossip::engine_status all = engine.status(steady_now());
+    const auto found =
+        std::ranges::find(all.problems, gossip::problem_kind::seed_silent, &gossip::diagnosis::kind);
+    silent_seed_ = found != all.problems.end() ? found->name + ": " + found->text : refused_seed_;
+    for (const gossip::member_status& each : all.members) {
+      if (each.state != "alive" || each.lag < gossip::long_lag) continue;
+      const std::int64_t seconds = *each.lag / std::chrono::seconds(lag_step) * lag_step;
+      if (seconds > lag_seconds_) late_member_ = each.name, lag_seconds_ = seconds;
+    }
   });
 }
 
@@ -157,7 +171,7 @@ void folder_keeper::write_note() {
   const std::lock_guard alone(mutex_);
   if (!running_) return;
   const parsed_endpoint bound = parse_endpoint(running_->listen(), purpose::bind, reach::encrypted);
-  look_at_seeds();
+  look_at_cluster();
   if (reached_seed_ != last_seed_) {
     running_->run([this](const gossip::engine& engine) {
       // Without another seed, it has only caught up with its own processes.
@@ -174,7 +188,8 @@ void folder_keeper::write_note() {
        << std::quoted(fails ? running_->disk()->failure().substr(0, longest_failure) : "") << '\n'
        << std::quoted(listens_at_) << '\n'
        << std::quoted(silent_seed_.substr(0, longest_failure)) << '\n'
-       << std::quoted(reached_seed_) << '\n';
+       << std::quoted(reached_seed_) << '\n'
+       << std::quoted(late_member_) << ' ' << lag_seconds_ << '\n';
   if (text.str() != locked_file::text_of(note_)) lock_->write(text.str());
 }
 

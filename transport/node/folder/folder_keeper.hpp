@@ -32,6 +32,8 @@ struct keeper_note {
   std::string silent_seed;  ///< the text of such a problem, or empty
   /// The last added seed with which it has caught up, or empty. Nothing if its version does not tell.
   std::optional<std::string> reached_seed;
+  std::string late_member;       ///< the member that is furthest behind, if that is a problem
+  std::int64_t lag_seconds = 0;  ///< its lag, rounded down
 
   /// Whether a node that has dialled the keeper of another note reaches this one.
   bool has_way_of(const keeper_note& other) const {
@@ -85,7 +87,7 @@ class folder_keeper {
   void save_options();       // requires `mutex_`
   void take_added_seeds();   // requires `mutex_`
   void await_added_seeds();  // requires `mutex_`
-  void look_at_seeds();
+  void look_at_cluster();
   void end();  // requires `mutex_`
 
   const folder_options& folder_;
@@ -110,6 +112,8 @@ class folder_keeper {
   bool has_saved_options_ = false;
   std::string refused_seed_;  // why the running keeper could not take one of the added seeds
   std::string silent_seed_;
+  std::string late_member_;
+  std::int64_t lag_seconds_ = 0;
   gossip::instant next_look_{0};
   std::shared_ptr<runner> running_;
   std::set<public_key> trusted_;
