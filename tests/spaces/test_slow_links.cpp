@@ -67,4 +67,53 @@ TEST_CASE_METHOD(one_server,
   CHECK(bob.engine->versions() == before);
 }
 
+TEST_CASE_METHOD(one_server, "a follower copies hundreds of spaces over a slow link", "[long]") {
+  constexpr std::size_t count = 400, size = 23'000;
+  const std::string has = GENERATE("nothing", "old copies", "old copies of spaces in use");
+  CAPTURE(has);
+  const auto name = [](std::size_t i) { return fmt::format("list/{}", i); };
+  std::vector<device*> users;
+  const auto write = [&](const std::string& text, bool stay) {
+    for (std::size_t i = 0; i < count; ++i) {
+      device& ann = all.add_device({name(i), name(i)}, {server.name});
+      ann.add(text);
+      REQUIRE(ann.sync());
+      stay ? users.push_back(&ann) : ann.crash();
+    }
+    all.run(2min);
+  };
+  server_machine& second = all.add_server();
+  if (has != "nothing") second.follow(server), write("milk", false);
+  second.stop(), all.run(5s);
+  write(item(0, size), has.ends_with("in use"));
+
+  for (device* each : users) each->count(1);
+  second.byte_time = duration(1s) / (128 << 10);
+  second.start(), second.follow(server);
+  std::size_t copied = 0;
+  all.run(3 * count * size * second.byte_time, [&] {
+    while (copied < count && second.disk.find(name(copied)).value_or(spaces::stored_space()).bytes >= size)
+      ++copied;
+    return copied == count;
+  });
+  CHECK(copied == count);
+}
+
+TEST_CASE_METHOD(one_server, "a server reports that it has finished no copy for a minute") {
+  device& ann = joined();
+  fill(ann, 2000);
+  REQUIRE(ann.sync());
+  server_machine& second = all.add_server();
+  second.byte_time = duration(1s) / 4000;
+  second.follow(server);
+  const auto problems = [&] { return fmt::format("{}", fmt::join(second.core->stats().outages, "; ")); };
+  all.run(50s);
+  CHECK(problems().empty());
+  all.run(20s);
+  CHECK(problems().starts_with("no copy from a partner has finished for a minute"));
+  REQUIRE(all.run(10min, [&] { return second.core->stats().comparing == 0; }));
+  all.run(3s);
+  CHECK(problems().empty());
+}
+
 }  // namespace spaces_test::slow_links_test

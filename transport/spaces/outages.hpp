@@ -23,6 +23,9 @@ class outages {
   /// A refused client tries again within a minute. So the refusals have ended after this time without one.
   static constexpr gossip::duration longest_pause = std::chrono::seconds(70);
 
+  /// A server that lacks updates of a partner has to finish some space within this time.
+  static constexpr gossip::duration copy_time = std::chrono::minutes(1);
+
   explicit outages(server_stats& stats) : stats_(stats) {}
 
   /// Counts a refusal for the reason `busy`.
@@ -41,6 +44,9 @@ class outages {
   void on_own_token_refused(const std::string& why, instant now) { own_token_.add(why, now); }
   void on_own_token_accepted() { own_token_ = {}; }
   void on_following_itself(instant now) { itself_.add({}, now); }
+
+  /// Notes how many spaces have to copy from a partner, and how many have `finished` that so far.
+  void on_copies(std::size_t unfinished, std::uint64_t finished, instant now);
 
   /// Lets troubles begin and end that only take time.
   void tick(instant now);
@@ -62,8 +68,14 @@ class outages {
     instant lost_at;
     bool overdue = false;
   };
+  struct copies {
+    std::uint64_t finished = 0;
+    instant since = instant::max();  // when the wait for the next one has begun
+    std::size_t stuck = 0;           // the unfinished ones, once that is long ago
+  };
 
   server_stats& stats_;
+  copies copies_;
   series busy_, tokens_, own_token_, itself_;
   std::vector<follower> followers_;  // at most as many as were connected at once
 };

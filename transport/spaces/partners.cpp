@@ -261,8 +261,26 @@ void partners::check_own_clock() {
   }
 }
 
+// A partner that is frozen must not keep the spaces from all others.
+bool partners::has_all_pulses() const {
+  return with_.queue.awaits_pulses() && std::ranges::none_of(all_, [](const auto& each) {
+           return each.second.time.awaits_pulse() && each.second.silence <= probe_pause;
+         });
+}
+
+void partners::pace_copies(instant now) {
+  if (with_.queue.probe_at() <= now) {
+    with_.queue.on_probes(now);
+    for (auto& [which, each] : all_) {
+      if (each.admitted) send_probe(which, each, now);
+    }
+  }
+  if (has_all_pulses()) with_.queue.on_pulses(now);
+}
+
 void partners::tick(instant now) {
   check_own_clock();
+  pace_copies(now);
   for (auto& [which, each] : all_) {
     if (each.filter) each.filter->tick(now);
     if (each.expires <= now) refuse(which, refusal("it has expired", reason::expired));
@@ -282,7 +300,7 @@ void partners::tick(instant now) {
 }
 
 instant partners::next() const {
-  instant first = instant::max();
+  instant first = has_all_pulses() ? instant{0} : with_.queue.probe_at();
   for (const auto& [which, each] : all_) {
     if (each.filter) first = std::min(first, each.filter->next());
     first = std::min({first, each.probe_at, each.time.next(), answer_due(each),

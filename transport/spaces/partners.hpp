@@ -36,6 +36,7 @@ class partners {
     spaces::outages& outages;
     moved_spaces& moved;
     const expiry_mark& expiries;
+    copy_queue& queue;
   };
 
   /// The next page is requested when fewer spaces than this wait to be compared.
@@ -105,6 +106,8 @@ class partners {
 
   static void notice_own_pause(partner& at, instant now);
   void send_probe(server::connection to, partner& at, instant now);
+  void pace_copies(instant now);
+  bool has_all_pulses() const;
   void check_own_clock();
   bool is_only_link(const partner& at) const;
   bool may_request(server::connection which, const partner& at) const;

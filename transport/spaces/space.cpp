@@ -51,7 +51,8 @@ void space::admit(link at, terms allowed, instant now) {
 }
 
 void space::admit_partner(link partner, instant now) {
-  if (live_) live_->engine().attach(partner.endpoint(), partner.placeholder(), gossip::role::server, now);
+  if (live_ && peer_at(live_->engine(), partner.endpoint()) == nullptr)
+    live_->engine().attach(partner.endpoint(), partner.placeholder(), gossip::role::server, now);
 }
 
 void space::remove(link which, instant now) {

@@ -42,7 +42,7 @@ class space {
 
   /// Adds a client, or changes its terms.
   void admit(link at, terms allowed, instant now);
-  /// Adds a partner, if the space is awake.
+  /// Adds a partner, if the space is awake and lacks it.
   void admit_partner(link partner, instant now);
   /// Removes a client or a partner.
   void remove(link which, instant now);

@@ -119,8 +119,16 @@ bool space_table::shares(const std::string& prefix, const entry& of) const {
 void space_table::add_partner(server::connection partner, const std::string& prefix, instant now) {
   partners_[partner] = prefix;
   for (entry* const each : by_use_) {
-    if (shares(prefix, *each)) each->admit_partner({partner}, now), schedule(*each, now);
+    if (shares(prefix, *each)) each == pinned_ ? meet_partners(*each, now) : with_.queue.add(each->name());
   }
+}
+
+void space_table::meet_partners(entry& of, instant now) {
+  of.has_turn = false;
+  for (const auto& [partner, prefix] : partners_) {
+    if (shares(prefix, of)) of.admit_partner({partner}, now);
+  }
+  schedule(of, now);
 }
 
 void space_table::remove_partner(server::connection partner, instant now) {
@@ -158,7 +166,8 @@ void space_table::advance(entry& of, instant now) {
   if (own && of.differences.compare(*own)) note_copied(of.name());
   count_differences(of);
   of.wanted |= !own && of.clients() != 0;  // nobody can tell them that they have everything
-  if (!stopping_ && (of.wanted || of.copies)) return load(of, now);
+  if (!stopping_ && (of.wanted || of.copies))
+    return of.wanted || of.has_turn ? load(of, now) : with_.queue.add(of.name());
   if (of.clients() == 0) forget(of);
 }
 
@@ -241,9 +250,8 @@ void space_table::wake(entry& of, std::unique_ptr<loaded_space> loaded, instant 
   auto spares = tickets_.take(of.name(), engine.versions().hash());
   if (!engine.is_damaged()) engine.add_tickets(std::move(spares));
   of.wake(std::move(loaded), now);
-  for (const auto& [partner, prefix] : partners_) {
-    if (shares(prefix, of)) of.admit_partner({partner}, now);
-  }
+  // After an outage, clients wake many spaces that the partners lack, too.
+  of.has_turn || with_.queue.empty() ? meet_partners(of, now) : with_.queue.add(of.name());
   take_waiting(of, now);
 }
 
@@ -371,6 +379,7 @@ void space_table::count_differences(entry& of) {
 }
 
 void space_table::note_copied(const std::string& name) {
+  ++copied_;
   with_.copies.on_copied(name);
   with_.moved.on_copied(name);
 }
@@ -409,7 +418,18 @@ void space_table::stored(instant now) {
   }
 }
 
+instant space_table::next() const {
+  return with_.queue.is_due() ? instant{0} : due_.empty() ? instant::max() : due_.begin()->first;
+}
+
 void space_table::tick(instant now) {
+  while (with_.queue.is_due()) {
+    const auto found = all_.find(with_.queue.take());
+    if (found == all_.end()) continue;
+    entry& of = *found->second;
+    of.has_turn = true;
+    of.is == phase::awake ? meet_partners(of, now) : advance(of, now);
+  }
   // A space with much work is due again at once. It then comes after all others that are due.
   std::vector<std::shared_ptr<entry>> due;
   for (auto each = due_.begin(); each != due_.end() && each->first <= now && due.size() < spaces_at_once;

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 
+#include "transport/spaces/copy_queue.hpp"
 #include "transport/spaces/differences.hpp"
 #include "transport/spaces/expiry_mark.hpp"
 #include "transport/spaces/first_copies.hpp"
@@ -34,6 +35,7 @@ class space_table {
     first_copies& copies;
     moved_spaces& moved;
     expiry_mark& expiries;
+    copy_queue& queue;
   };
   /// A client that the table cannot serve. The caller has to close its channel.
   struct dismissal {
@@ -76,14 +78,18 @@ class space_table {
   /// Takes a frame of a client of this space, or of a partner that shares it.
   void receive(const std::string& name, link from, bytes frame, instant now);
 
-  /// Shares the spaces whose names begin with `prefix`.
+  /// Shares the spaces whose names begin with `prefix`. Those that are awake get the partner as a peer in
+  /// their turn of the `copy_queue`, or with its first frame for them.
   void add_partner(server::connection partner, const std::string& prefix, instant now);
   void remove_partner(server::connection partner, instant now);
-  /// Wakes a space unless it has the content that a partner has reported. See `differences::add`.
+  /// Wakes a space in its turn, unless it has the content that a partner has reported. See
+  /// `differences::add`.
   void compare(const std::string& name, server::connection partner, const std::optional<fingerprint>& theirs,
                bool must_wake, instant now);
   /// The number of spaces that have to copy what a partner has reported.
   std::size_t copying() const { return copying_; }
+  /// How many have finished that so far.
+  std::uint64_t copied() const { return copied_; }
   /// True if the pinned space has all that this partner had.
   bool has_copied_pinned(server::connection partner) const;
   /// See `server::repair`, and with `accepts`, `server::accept_damage`.
@@ -100,7 +106,7 @@ class space_table {
 
   void stored(instant now);
   void tick(instant now);
-  instant next() const { return due_.empty() ? instant::max() : due_.begin()->first; }
+  instant next() const;
 
   /// The clients that have to go.
   std::vector<dismissal> dismissed;
@@ -116,10 +122,11 @@ class space_table {
   struct entry : space {
     using space::space;
     phase is = phase::unknown;
-    stored_space known{};  // while it rests
-    bool exists = false;   // in the store
-    bool wanted = false;   // by a frame or a client, so it has to be loaded
-    bool brief = false;    // see `brief_time`
+    stored_space known{};   // while it rests
+    bool exists = false;    // in the store
+    bool wanted = false;    // by a frame or a client, so it has to be loaded
+    bool brief = false;     // see `brief_time`
+    bool has_turn = false;  // in the `copy_queue`, and has not met its partners yet
     bool accepts_damage = false;
     spaces::differences differences{};
     bool copies = false, differs = false;  // as counted by `count_differences`
@@ -142,6 +149,7 @@ class space_table {
   void rest(entry& of, instant now);
   void load(entry& of, instant now);
   void wake(entry& of, std::unique_ptr<loaded_space> loaded, instant now);
+  void meet_partners(entry& of, instant now);
   void take(entry& of, link from, bytes frame, instant now);
   void take_waiting(entry& of, instant now);
   void serve(entry& of, instant now);
@@ -166,6 +174,7 @@ class space_table {
   entry* pinned_ = nullptr;
   std::function<void(instant)> after_step_;
   std::size_t copying_ = 0;
+  std::uint64_t copied_ = 0;
   bool stopping_ = false;
 };
 
