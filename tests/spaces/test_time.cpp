@@ -62,6 +62,18 @@ TEST_CASE_METHOD(clocks, "an old token corrects a client by whose clock it would
   CHECK(is_right());
 }
 
+TEST_CASE_METHOD(clocks, "a client with an old token keeps the time of its server when its own clock jumps") {
+  ann.fixed_token = all.token_for(ann.token);
+  all.run(48h);
+  restart();
+  ann.clock_error = GENERATE(-day, day);
+  all.run(70s);
+  CHECK(is_right());
+  ann.clock_error = 0;
+  all.run(70s);
+  CHECK(is_right());
+}
+
 TEST_CASE_METHOD(clocks, "a client does not take the time of a wrong server") {
   if (GENERATE(false, true))
     ann.fixed_token = all.token_for(ann.token), ann.crash(), all.run(48h), ann.start();

@@ -41,11 +41,17 @@ std::int64_t client_time::on_joined(clock& own, const joined& body, instant now)
   // device that has slept meanwhile looks like a wrong clock.
   std::int64_t lag = server - std::clamp(server, std::min(asked_at, wall), wall);
   const bool device_agrees = std::abs(own.correction() + lag - own.ignored_jump()) <= tolerance;
-  if (asked_at == none || body.time == 0 || body.time >= latest || std::abs(lag) <= tolerance ||
-      !(device_agrees || backend_sides_with_server(body, lag)))
-    lag = 0;
+  // The two have agreed before, and the steady clock shows that only the client's has jumped since. A token
+  // can be too old to decide this. A new one may show that the jump was a correction.
+  const bool has_jumped = agreed_offset_ != none &&
+                          std::abs(offset_of(own, now) + lag - agreed_offset_) <= 2 * tolerance &&
+                          std::abs(wall - signed_time(body.issued)) > fresh_ms;
+  const bool is_answer = asked_at != none && body.time != 0 && body.time < latest;
+  const bool agrees = std::abs(lag) <= tolerance;
+  if (!is_answer || agrees || !(device_agrees || has_jumped || backend_sides_with_server(body, lag))) lag = 0;
   if (lag != 0) own.correct(lag);
   offset_ = offset_of(own, now);
+  if (is_answer && (agrees || lag != 0)) agreed_offset_ = offset_;
   return lag;
 }
 

@@ -19,8 +19,9 @@ inline bool shows_corrected_server(std::int64_t over_client, std::int64_t over_d
 
 /// Sets the clock of a client to that of its server.
 ///
-/// > The clock moves only if the backend, as the maker of the token, sides with the server. A wrong server
-/// > would otherwise end the entries with a TTL on all its clients.
+/// > The clock moves only if the backend, as the maker of the token, sides with the server, or if the
+/// client's > own clock has jumped away from it. A wrong server would otherwise end the entries with a TTL on
+/// all its clients.
 class client_time {
  public:
   using instant = gossip::instant;
@@ -38,8 +39,9 @@ class client_time {
  private:
   static constexpr std::int64_t none = INT64_MAX;
 
-  std::int64_t asked_at_ = none;  // by the wall clock, for the oldest token without an answer
-  std::int64_t offset_ = none;    // the wall clock minus the steady one, after the last answer
+  std::int64_t asked_at_ = none;       // by the wall clock, for the oldest token without an answer
+  std::int64_t offset_ = none;         // the wall clock minus the steady one, after the last answer
+  std::int64_t agreed_offset_ = none;  // the same, when the client has last had the time of its server
 };
 
 }  // namespace hearsay::spaces
