@@ -170,6 +170,25 @@ void bridge::restore(const database& redis, std::string_view key, bool overwrite
                     (now - trusted) / 1000, key.substr(0, 64)));
 }
 
+void bridge::mend_deadline(const database& redis, std::string_view key) {
+  const std::int64_t trusted = trusted_time(), behind = trusted - api::Milliseconds();
+  if (behind <= clock_tolerance) return;
+  // The jump can also be the correction of a fast clock, after which the TTL is right.
+  if (const std::int64_t at = redis.deadline_of(key); at < trusted && others_have_trusted_time())
+    redis.set_deadline(key, at + behind);
+}
+
+bool bridge::others_have_trusted_time() {
+  if (steady::now() < next_survey_) return others_agree_;
+  int votes = 0;
+  for (const hearsay::gossip::member_status& each : node_.status().members) {
+    if (each.state == "alive" && each.clock_offset)
+      votes += std::chrono::abs(*each.clock_offset) <= std::chrono::milliseconds(clock_tolerance) ? 1 : -1;
+  }
+  next_survey_ = steady::now() + 10s;
+  return others_agree_ = votes > 0;
+}
+
 void bridge::tick(const database& redis) {
   scheduled_ = false;
   end_window();

@@ -67,6 +67,8 @@ class bridge {
   /// Before a write, brings a key back that was evicted, or hidden by a clock that was ahead. Throws
   /// `std::runtime_error` while the clock still hides it, unless the command overwrites the key anyway.
   void restore(const database& redis, std::string_view key, bool overwrites);
+  /// After a write, extends a TTL that has ended for the other servers because this clock has jumped back.
+  void mend_deadline(const database& redis, std::string_view key);
 
   /// Whether `tick` has to be called because the clock was set back, which also delays the timers of Redis.
   bool overdue() const;
@@ -90,6 +92,7 @@ class bridge {
   void settled(const step& then);
   bool has_peers() const;
   bool clock_went_back() const;
+  bool others_have_trusted_time();
   std::int64_t trusted_time() { return static_cast<std::int64_t>(clock_.now()); }
   void show(const database& redis, const keyspace& state, const std::string& key,
             const std::vector<slot>& slots);
@@ -111,7 +114,9 @@ class bridge {
   // Of the serving thread.
   window open_;
   std::set<std::string, std::less<>> evicted_;
-  std::int64_t hidden_until_ = 0;  // Redis may lack the keys with an earlier deadline
+  std::int64_t hidden_until_ = 0;     // Redis may lack the keys with an earlier deadline
+  steady::time_point next_survey_{};  // of the clocks
+  bool others_agree_ = false;         // its result
   bool started_ = false;
   bool adopted_ = false;  // the first start of this process is over
 

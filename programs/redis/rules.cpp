@@ -25,6 +25,7 @@ void tell_whole(const write_command& c, std::size_t key) {
 }
 
 void tell_deadline(const write_command& c) {
+  if (c.exists()) c.shared.mend_deadline(c.redis, c[1]);
   c.tell({.does = c.exists() ? change::expire : change::drop, .number = c.redis.deadline_of(c[1])});
 }
 

@@ -31,6 +31,25 @@ class Trouble(Case):
         self.settle(both)
         self.assertEqual(b.content(), before)
 
+    def test_a_clock_that_jumps_back_ends_no_key_for_the_others(self):
+        a, b = both = self.cluster(2, faults=True)
+        a("HSET cart item 1")
+        self.settle(both)
+        b.faults(clock=-86400)
+        b("EXPIRE cart 3600"), b("SET login ada EX 3600")
+        b.faults(clock=0)
+        self.settle(both)
+        self.assertEqual([round(each(f"TTL {key}"), -2) for each in both for key in ("cart", "login")], [3600] * 4)
+
+    def test_the_correction_of_a_fast_clock_extends_no_ttl(self):
+        a, b = both = self.cluster(2, faults=True)
+        self.settle(both)
+        b.faults(slept=86400)
+        b("SET seen 1")
+        b.faults(clock=-86400, slept=86400)
+        b("SET login ada EX 3600")
+        self.assertEqual(round(b("TTL login"), -2), 3600)
+
     def test_a_clock_that_stays_ahead_removes_only_what_has_expired_everywhere(self):
         a, b = both = self.cluster(2, faults=True)
         a("SET short 1 EX 600"), a("SET long 1 EX 3000")
