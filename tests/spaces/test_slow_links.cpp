@@ -90,6 +90,9 @@ TEST_CASE_METHOD(one_server, "a follower copies hundreds of spaces over a slow l
   for (device* each : users) each->count(1);
   second.byte_time = duration(1s) / (128 << 10);
   second.start(), second.follow(server);
+  all.run(3s);
+  for (const std::uint64_t each : all.connections_of(second))
+    all.pause(each, second, all.now + 6s);  // a hiccup
   std::size_t copied = 0;
   all.run(3 * count * size * second.byte_time, [&] {
     while (copied < count && second.disk.find(name(copied)).value_or(spaces::stored_space()).bytes >= size)
@@ -97,6 +100,36 @@ TEST_CASE_METHOD(one_server, "a follower copies hundreds of spaces over a slow l
     return copied == count;
   });
   CHECK(copied == count);
+}
+
+TEST_CASE_METHOD(one_server, "the spaces that wait for a slow partner hold up no other partner") {
+  server_machine& near = all.add_server();
+  near.follow(server);
+  for (int i = 0; i < 50; ++i)
+    all.add_device({"ann", fmt::format("list/{}", i)}, {server.name}).add(item(0, 23'000));
+  all.run(5s);
+  server_machine& slow = all.add_server();
+  slow.byte_time = duration(1s) / 8000;
+  slow.follow(server), all.run(2s);
+  all.add_device({"bob", "fresh"}, {server.name}).add("milk");
+  CHECK(all.run(1s, [&] { return near.stored_items("fresh") == strings{"milk"}; }));
+  CHECK(stats().comparing != 0);
+  CHECK(all.run(10min, [&] { return slow.stored_items("fresh") == strings{"milk"}; }));
+}
+
+TEST_CASE_METHOD(one_server, "a follower copies all spaces although its round trips have grown") {
+  constexpr std::size_t count = 20;
+  for (std::size_t i = 0; i < count; ++i) all.add_device({"ann", fmt::format("list/{}", i)}).add("milk");
+  all.run(2min);
+  server_machine& second = all.add_server();
+  second.follow(server), all.run(200ms);
+  all.latency = GENERATE(300ms, 1000ms, 2000ms);
+  const auto has_all = [&] {
+    return std::ranges::count_if(second.disk.all,
+                                 [](const auto& each) { return each.first.starts_with("list/"); }) == count;
+  };
+  REQUIRE_FALSE(has_all());
+  CHECK(all.run(count * 90s, has_all));
 }
 
 TEST_CASE_METHOD(one_server, "a server reports that it has finished no copy for a minute") {

@@ -19,9 +19,8 @@ inline bool shows_corrected_server(std::int64_t over_client, std::int64_t over_d
 
 /// Sets the clock of a client to that of its server.
 ///
-/// > The clock moves only if the backend, as the maker of the token, sides with the server, or if the
-/// client's > own clock has jumped away from it. A wrong server would otherwise end the entries with a TTL on
-/// all its clients.
+/// > The clock moves only if the backend, as the maker of the token, sides with the server, or if that
+/// > clock has jumped. A wrong server would otherwise end the entries with a TTL on all its clients.
 class client_time {
  public:
   using instant = gossip::instant;

@@ -7,26 +7,34 @@
 namespace hearsay::spaces {
 
 void copy_queue::add(const std::string& space) {
-  if (queued_.insert(space).second) queue_.push_back(space);
+  if (!places_.contains(space)) places_.emplace(space, queue_.insert(queue_.end(), space));
+}
+
+void copy_queue::remove(const std::string& space) {
+  if (const auto place = places_.extract(space)) queue_.erase(place.mapped());
+  if (empty()) turns_ = 0, group_ = least;  // the link may be busy by the next time
 }
 
 std::string copy_queue::take() {
-  std::string space = std::move(queue_.front());
-  queue_.pop_front();
-  queued_.erase(space);
+  std::string space = queue_.front();
   --turns_;
-  if (empty()) *this = {};  // the next spaces may have another partner, or another link
+  remove(space);
   return space;
 }
 
-void copy_queue::on_pulses(instant now) {
+void copy_queue::on_pulse(instant now) {
   constexpr duration load_time = std::chrono::milliseconds(50);
+  if (probed_at_ == instant::max()) return;
   const duration trip = now - std::exchange(probed_at_, instant::max());
-  fastest_ = std::min(fastest_, trip);
-  if (trip - fastest_ > slack) return void(group_ = least);
-  turns_ = std::exchange(group_, std::min(2 * group_, most));
+  if (trip <= prompt) {
+    turns_ = std::exchange(group_, std::min(2 * group_, most));
+  } else {
+    turns_ = trip <= late || now >= turn_at_ + std::chrono::minutes(1) ? 1 : 0;
+    group_ = least;
+  }
+  if (turns_ != 0) turn_at_ = now;
   // Only after some round trips do these spaces request their data.
-  probe_at_ = now + load_time + 3 * std::min(fastest_, slack);
+  probe_at_ = now + load_time + std::min(3 * trip, prompt);
 }
 
 }  // namespace hearsay::spaces

@@ -31,6 +31,7 @@ class differences {
 
   /// True while the space has to be awake, in order to copy from a partner.
   bool need_copy() const { return !partners_.empty(); }
+  bool need_copy_from(server::connection partner) const { return partners_.contains(partner); }
   /// True if a partner has the same version vector, but other states.
   bool need_audit(const fingerprint& own) const;
   /// Also true while later updates of a partner are on their way to the disk.

@@ -33,10 +33,10 @@ void outages::on_revoked(const std::string& user) {
   std::erase_if(followers_, [&](const follower& each) { return each.user == user; });
 }
 
-void outages::on_copies(std::size_t unfinished, std::uint64_t finished, instant now) {
-  if (unfinished == 0 || finished != copies_.finished) copies_ = {finished};
-  if (unfinished != 0) copies_.since = std::min(copies_.since, now);
-  if (now - copy_time >= copies_.since) copies_.stuck = unfinished;
+void outages::on_copies(bool unfinished, std::uint64_t finished, instant now) {
+  if (!unfinished || finished != copies_.finished) copies_ = {finished};
+  if (unfinished) copies_.since = std::min(copies_.since, now);
+  copies_.stuck = now - copy_time >= copies_.since;
 }
 
 void outages::tick(instant now) {
@@ -69,11 +69,10 @@ std::vector<std::string> outages::describe() const {
         "a server that this one follows refuses its token with {:?}. Replace that token", own_token_.why));
   if (itself_.count != 0)
     all.emplace_back("an address that this server follows leads to itself. Let it follow only other servers");
-  if (copies_.stuck != 0)
-    all.push_back(fmt::format(
-        "no copy from a partner has finished for a minute, and {} spaces may lack its updates. Check the "
-        "network, the clocks and the status of that partner",
-        copies_.stuck));
+  if (copies_.stuck)
+    all.emplace_back(
+        "no copy from a partner has finished for a minute, although some spaces differ. Check the network, "
+        "the clocks and the status of that partner");
   for (const follower& each : followers_) {
     if (each.overdue)
       all.push_back(

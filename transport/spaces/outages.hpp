@@ -45,8 +45,8 @@ class outages {
   void on_own_token_accepted() { own_token_ = {}; }
   void on_following_itself(instant now) { itself_.add({}, now); }
 
-  /// Notes how many spaces have to copy from a partner, and how many have `finished` that so far.
-  void on_copies(std::size_t unfinished, std::uint64_t finished, instant now);
+  /// Notes whether spaces have to be compared with a partner, and how many have `finished` that so far.
+  void on_copies(bool unfinished, std::uint64_t finished, instant now);
 
   /// Lets troubles begin and end that only take time.
   void tick(instant now);
@@ -71,7 +71,7 @@ class outages {
   struct copies {
     std::uint64_t finished = 0;
     instant since = instant::max();  // when the wait for the next one has begun
-    std::size_t stuck = 0;           // the unfinished ones, once that is long ago
+    bool stuck = false;
   };
 
   server_stats& stats_;

@@ -34,8 +34,7 @@ class partner_clock {
     --unanswered_;
     if (time != 0) last_ = {offset(time, now), offset(time, asked_at_)};
   }
-  /// True if a probe is on its way, and the partner has answered an earlier one. Version 0.4 answers none.
-  bool awaits_pulse() const { return unanswered_ != 0 && last_; }
+  bool awaits_pulse() const { return unanswered_ != 0; }
   /// When the next probe is due.
   instant next() const { return next_; }
 

@@ -87,7 +87,8 @@ void partners::admit(server::connection which, partner& at, instant now) {
   if (at.dialled) with_.outages.on_own_token_accepted();
   if (is_only_link(at)) with_.outages.on_follower(at.allowed->user);
   with_.host.trust(which);
-  with_.table.add_partner(which, at.prefix, now);
+  // Version 0.4 sends no `caller_id`, and answers no probe.
+  with_.table.add_partner(which, at.prefix, processes_.contains(which), now);
   if (at.prefix.empty()) return;
   const registry_filter::needs parts{with_.options, with_.out, with_.registry};
   at.filter = std::make_unique<registry_filter>(parts, link{which}, at.prefix, with_.random(), now);
@@ -146,13 +147,20 @@ void partners::on_heard(server::connection from, instant now) {
   if (at.stale_until <= now) at.silence = {};
 }
 
+instant partners::turn_probe_at(server::connection which) const {
+  return has(which) ? with_.table.queue_of(which).probe_at() : instant::max();
+}
+
 void partners::send_probe(server::connection to, partner& at, instant now) {
   at.time.on_probe(now);
   with_.out.send({to}, probe());  // version 0.4 ignores it, but makes rounds for its registry
 }
 
 void partners::on(server::connection from, const pulse& body, instant now) {
-  if (has(from)) all_.at(from).time.on_pulse(body.time, now);
+  if (!has(from)) return;
+  partner_clock& time = all_.at(from).time;
+  time.on_pulse(body.time, now);
+  if (!time.awaits_pulse()) with_.table.queue_of(from).on_pulse(now);
 }
 
 std::int64_t partners::clock_lead() const {
@@ -165,8 +173,9 @@ bool partners::has_silent(duration time) const {
 }
 
 std::size_t partners::unknown() const {
-  return static_cast<std::size_t>(std::ranges::count_if(all_, [](const auto& each) {
-    return each.second.admitted && (!each.second.listed || each.second.silence > probe_pause);
+  return static_cast<std::size_t>(std::ranges::count_if(all_, [this](const auto& each) {
+    const auto& [which, at] = each;
+    return at.admitted && (!at.listed || at.silence > probe_pause || !with_.table.queue_of(which).empty());
   }));
 }
 
@@ -261,26 +270,8 @@ void partners::check_own_clock() {
   }
 }
 
-// A partner that is frozen must not keep the spaces from all others.
-bool partners::has_all_pulses() const {
-  return with_.queue.awaits_pulses() && std::ranges::none_of(all_, [](const auto& each) {
-           return each.second.time.awaits_pulse() && each.second.silence <= probe_pause;
-         });
-}
-
-void partners::pace_copies(instant now) {
-  if (with_.queue.probe_at() <= now) {
-    with_.queue.on_probes(now);
-    for (auto& [which, each] : all_) {
-      if (each.admitted) send_probe(which, each, now);
-    }
-  }
-  if (has_all_pulses()) with_.queue.on_pulses(now);
-}
-
 void partners::tick(instant now) {
   check_own_clock();
-  pace_copies(now);
   for (auto& [which, each] : all_) {
     if (each.filter) each.filter->tick(now);
     if (each.expires <= now) refuse(which, refusal("it has expired", reason::expired));
@@ -290,6 +281,7 @@ void partners::tick(instant now) {
       each.silence += probe_pause;
       send_probe(which, each, now);
     }
+    if (turn_probe_at(which) <= now) with_.table.queue_of(which).on_probe(now), send_probe(which, each, now);
     if (each.time.next() <= now) send_probe(which, each, now);
     each.clock_lead = each.time.lead(with_.options.time(), now);
     if (answer_due(each) <= now) send_page(which, each);
@@ -300,10 +292,10 @@ void partners::tick(instant now) {
 }
 
 instant partners::next() const {
-  instant first = has_all_pulses() ? instant{0} : with_.queue.probe_at();
+  instant first = instant::max();
   for (const auto& [which, each] : all_) {
     if (each.filter) first = std::min(first, each.filter->next());
-    first = std::min({first, each.probe_at, each.time.next(), answer_due(each),
+    first = std::min({first, each.probe_at, each.time.next(), turn_probe_at(which), answer_due(each),
                       may_request(which, each) ? instant{0} : each.expires});
   }
   return first;

@@ -36,7 +36,6 @@ class partners {
     spaces::outages& outages;
     moved_spaces& moved;
     const expiry_mark& expiries;
-    copy_queue& queue;
   };
 
   /// The next page is requested when fewer spaces than this wait to be compared.
@@ -73,7 +72,8 @@ class partners {
   /// See `server::process` and `server::followers_of`.
   std::uint64_t process() const { return process_; }
   std::vector<std::uint64_t> followers_of(const std::string& space) const;
-  /// The number of partners whose lists this server has not read to the end, or that have missed a probe.
+  /// The number of partners whose lists this server has not read to the end, that have missed a probe, or for
+  /// which spaces wait in the `copy_queue`.
   std::size_t unknown() const;
   /// True if a partner has sent nothing for this time.
   bool has_silent(duration time) const;
@@ -105,9 +105,8 @@ class partners {
   };
 
   static void notice_own_pause(partner& at, instant now);
+  instant turn_probe_at(server::connection which) const;
   void send_probe(server::connection to, partner& at, instant now);
-  void pace_copies(instant now);
-  bool has_all_pulses() const;
   void check_own_clock();
   bool is_only_link(const partner& at) const;
   bool may_request(server::connection which, const partner& at) const;

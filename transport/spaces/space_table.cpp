@@ -116,25 +116,54 @@ bool space_table::shares(const std::string& prefix, const entry& of) const {
   return &of == pinned_ ? prefix.empty() : of.name().starts_with(prefix);
 }
 
-void space_table::add_partner(server::connection partner, const std::string& prefix, instant now) {
-  partners_[partner] = prefix;
+void space_table::add_partner(server::connection partner, const std::string& prefix, bool answers_probes,
+                              instant now) {
+  partners_[partner] = {prefix, answers_probes};
   for (entry* const each : by_use_) {
-    if (shares(prefix, *each)) each == pinned_ ? meet_partners(*each, now) : with_.queue.add(each->name());
+    if (!shares(prefix, *each)) continue;
+    each == pinned_ || !answers_probes ? meet(*each, partner, now) : queue_of(partner).add(each->name());
   }
 }
 
-void space_table::meet_partners(entry& of, instant now) {
-  of.has_turn = false;
-  for (const auto& [partner, prefix] : partners_) {
-    if (shares(prefix, of)) of.admit_partner({partner}, now);
-  }
+void space_table::meet(entry& of, server::connection partner, instant now) {
+  of.admit_partner({partner}, now);
   schedule(of, now);
+}
+
+// Otherwise the space waits for each partner from which it differs.
+bool space_table::has_turn(entry& of) {
+  for (auto& [partner, with] : partners_) {
+    if (!of.differences.need_copy_from(partner) || of.turns.contains(partner)) continue;
+    with.is_paced ? with.queue.add(of.name()) : void(of.turns.insert(partner));
+  }
+  return !of.turns.empty();
+}
+
+void space_table::give_turns(instant now) {
+  for (auto& [partner, with] : partners_) {
+    while (with.queue.is_due()) {
+      entry& of = *all_.at(with.queue.take());
+      if (of.is == phase::awake) {
+        ++copied_, meet(of, partner, now);
+      } else {
+        of.turns.insert(partner), advance(of, now);
+      }
+    }
+  }
+}
+
+bool space_table::unfinished() const {
+  return copying_ != 0 ||
+         std::ranges::any_of(partners_, [](const auto& each) { return !each.second.queue.empty(); });
 }
 
 void space_table::remove_partner(server::connection partner, instant now) {
   if (partners_.erase(partner) == 0) return;
   for (entry* const each : by_use_) each->remove({partner}, now);
-  for (const auto& [name, each] : all_) each->differences.remove(partner), count_differences(*each);
+  for (const auto& [name, each] : all_) {
+    each->differences.remove(partner), count_differences(*each);
+    if (each->is == phase::resting) schedule(*each, now);  // it may have waited only for this partner
+  }
 }
 
 void space_table::compare(const std::string& name, server::connection partner,
@@ -166,9 +195,8 @@ void space_table::advance(entry& of, instant now) {
   if (own && of.differences.compare(*own)) note_copied(of.name());
   count_differences(of);
   of.wanted |= !own && of.clients() != 0;  // nobody can tell them that they have everything
-  if (!stopping_ && (of.wanted || of.copies))
-    return of.wanted || of.has_turn ? load(of, now) : with_.queue.add(of.name());
-  if (of.clients() == 0) forget(of);
+  if (!stopping_ && (of.wanted || (of.copies && has_turn(of)))) return load(of, now);
+  if (of.clients() == 0 && (stopping_ || !of.copies)) forget(of);
 }
 
 void space_table::read(entry& of, std::function<void()> work, std::function<void(entry&, instant)> done) {
@@ -211,8 +239,8 @@ void space_table::rest(entry& of, instant now) {
   writing_.erase(of.name());
   if (const auto& content = of.known.rests_with) {
     if (!of.wanted || !tickets_.has(of.name())) of.tell_resting(*content);
-    for (const auto& [partner, prefix] : partners_) {
-      if (was_awake && shares(prefix, of)) with_.out.send({partner}, rested{of.name(), *content});
+    for (const auto& [partner, with] : partners_) {
+      if (was_awake && shares(with.prefix, of)) with_.out.send({partner}, rested{of.name(), *content});
     }
   }
   take_waiting(of, now);
@@ -250,8 +278,13 @@ void space_table::wake(entry& of, std::unique_ptr<loaded_space> loaded, instant 
   auto spares = tickets_.take(of.name(), engine.versions().hash());
   if (!engine.is_damaged()) engine.add_tickets(std::move(spares));
   of.wake(std::move(loaded), now);
-  // After an outage, clients wake many spaces that the partners lack, too.
-  of.has_turn || with_.queue.empty() ? meet_partners(of, now) : with_.queue.add(of.name());
+  // After an outage, clients wake many spaces that a partner lacks, too.
+  const std::set<server::connection> turns = std::exchange(of.turns, {});
+  for (auto& [partner, with] : partners_) {
+    if (!shares(with.prefix, of)) continue;
+    turns.contains(partner) || with.queue.empty() ? of.admit_partner({partner}, now)
+                                                  : with.queue.add(of.name());
+  }
   take_waiting(of, now);
 }
 
@@ -359,6 +392,7 @@ void space_table::forget(entry& of) {
   assert(of.is != phase::awake && of.clients() == 0);
   schedule(of, instant::max());
   set_memory(of, 0);
+  for (auto& [partner, with] : partners_) with.queue.remove(of.name());
   of.differences = {};
   count_differences(of);
   writing_.erase(of.name());
@@ -419,17 +453,13 @@ void space_table::stored(instant now) {
 }
 
 instant space_table::next() const {
-  return with_.queue.is_due() ? instant{0} : due_.empty() ? instant::max() : due_.begin()->first;
+  if (std::ranges::any_of(partners_, [](const auto& each) { return each.second.queue.is_due(); }))
+    return instant{0};
+  return due_.empty() ? instant::max() : due_.begin()->first;
 }
 
 void space_table::tick(instant now) {
-  while (with_.queue.is_due()) {
-    const auto found = all_.find(with_.queue.take());
-    if (found == all_.end()) continue;
-    entry& of = *found->second;
-    of.has_turn = true;
-    of.is == phase::awake ? meet_partners(of, now) : advance(of, now);
-  }
+  give_turns(now);
   // A space with much work is due again at once. It then comes after all others that are due.
   std::vector<std::shared_ptr<entry>> due;
   for (auto each = due_.begin(); each != due_.end() && each->first <= now && due.size() < spaces_at_once;

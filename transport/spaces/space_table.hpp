@@ -35,7 +35,6 @@ class space_table {
     first_copies& copies;
     moved_spaces& moved;
     expiry_mark& expiries;
-    copy_queue& queue;
   };
   /// A client that the table cannot serve. The caller has to close its channel.
   struct dismissal {
@@ -78,9 +77,11 @@ class space_table {
   /// Takes a frame of a client of this space, or of a partner that shares it.
   void receive(const std::string& name, link from, bytes frame, instant now);
 
-  /// Shares the spaces whose names begin with `prefix`. Those that are awake get the partner as a peer in
-  /// their turn of the `copy_queue`, or with its first frame for them.
-  void add_partner(server::connection partner, const std::string& prefix, instant now);
+  /// Shares the spaces whose names begin with `prefix`. If the partner `answers_probes`, a space gets it as a
+  /// peer in its turn of the partner's `copy_queue`, or with its first frame.
+  void add_partner(server::connection partner, const std::string& prefix, bool answers_probes, instant now);
+  /// That queue, which stays empty for any other partner.
+  copy_queue& queue_of(server::connection partner) { return partners_.at(partner).queue; }
   void remove_partner(server::connection partner, instant now);
   /// Wakes a space in its turn, unless it has the content that a partner has reported. See
   /// `differences::add`.
@@ -88,8 +89,10 @@ class space_table {
                bool must_wake, instant now);
   /// The number of spaces that have to copy what a partner has reported.
   std::size_t copying() const { return copying_; }
-  /// How many have finished that so far.
+  /// How many have finished that so far, or have met a partner in their turn.
   std::uint64_t copied() const { return copied_; }
+  /// True if a space has yet to do either.
+  bool unfinished() const;
   /// True if the pinned space has all that this partner had.
   bool has_copied_pinned(server::connection partner) const;
   /// See `server::repair`, and with `accepts`, `server::accept_damage`.
@@ -122,11 +125,11 @@ class space_table {
   struct entry : space {
     using space::space;
     phase is = phase::unknown;
-    stored_space known{};   // while it rests
-    bool exists = false;    // in the store
-    bool wanted = false;    // by a frame or a client, so it has to be loaded
-    bool brief = false;     // see `brief_time`
-    bool has_turn = false;  // in the `copy_queue`, and has not met its partners yet
+    stored_space known{};                  // while it rests
+    bool exists = false;                   // in the store
+    bool wanted = false;                   // by a frame or a client, so it has to be loaded
+    bool brief = false;                    // see `brief_time`
+    std::set<server::connection> turns{};  // in the queues of these partners, which it has not met yet
     bool accepts_damage = false;
     spaces::differences differences{};
     bool copies = false, differs = false;  // as counted by `count_differences`
@@ -135,6 +138,11 @@ class space_table {
     std::uint64_t last_write = 0, memory = 0;
     instant due = instant::max(), ranked_at{0};
     std::list<entry*>::iterator rank{};  // in `by_use_`, while it is awake
+  };
+  struct partner_link {
+    std::string prefix;
+    bool is_paced = false;
+    copy_queue queue{};
   };
   struct by_time {
     bool operator()(const std::pair<instant, entry*>& a, const std::pair<instant, entry*>& b) const {
@@ -149,7 +157,9 @@ class space_table {
   void rest(entry& of, instant now);
   void load(entry& of, instant now);
   void wake(entry& of, std::unique_ptr<loaded_space> loaded, instant now);
-  void meet_partners(entry& of, instant now);
+  bool has_turn(entry& of);
+  void give_turns(instant now);
+  void meet(entry& of, server::connection partner, instant now);
   void take(entry& of, link from, bytes frame, instant now);
   void take_waiting(entry& of, instant now);
   void serve(entry& of, instant now);
@@ -167,9 +177,9 @@ class space_table {
   const needs with_;
   std::map<std::string, std::shared_ptr<entry>, std::less<>> all_;
   std::set<std::pair<instant, entry*>, by_time> due_;
-  std::list<entry*> by_use_;                            // those that are awake, the least recently used first
-  std::set<std::string> writing_;                       // those that wait for a confirmation
-  std::map<server::connection, std::string> partners_;  // with their prefixes
+  std::list<entry*> by_use_;       // those that are awake, the least recently used first
+  std::set<std::string> writing_;  // those that wait for a confirmation
+  std::map<server::connection, partner_link> partners_;
   ticket_shelf tickets_;
   entry* pinned_ = nullptr;
   std::function<void(instant)> after_step_;
