@@ -206,4 +206,17 @@ TEST_CASE("members that were all apart copy from each other over slow links, and
   }
 }
 
+TEST_CASE("an idle member fetches no snapshot again that equals its only delta") {
+  using texts = hearsay::lww_map<int, std::string>;
+  members all(2, {.set_aside_bytes = 1 << 20, .update_bytes = 1 << 19});
+  for (int i = 0; i < 100; ++i, all.run_for(20ms)) {
+    const auto put = [](texts& each, auto& me) { each.put(me, 0, std::string(7'000, '.')); };
+    all[0].update(all[0].open<texts>(std::to_string(i), all.now()), put, all.now());
+  }
+  all.run_for(2min);
+  const std::uint64_t before = all[1].stats().payload_in;
+  all.run_for(10min);
+  CHECK(all[1].stats().payload_in - before < 7'000);
+}
+
 }  // namespace confirmation_scenes::copy_gaps

@@ -63,8 +63,10 @@ bool postponed_deltas::keep_snapshot(object_table::row* to, delta_parts parts, c
       keeps_batches |= each.batch == dot() && !each.is_receipt() && !snapshot.parts.receipt.empty();
     } else if (!keeps_batches || each.batch == dot()) {
       // An equal snapshot stays in its place, and the new one is then a duplicate.
-      if (each.parts.encoded != snapshot.parts.encoded || each.parts.receipt != snapshot.parts.receipt)
-        replaced.insert(each.number);
+      const bool is_equal = each.batch == dot() && !each.is_receipt() &&
+                            each.parts.encoded == snapshot.parts.encoded &&
+                            each.parts.receipt == snapshot.parts.receipt;
+      if (!is_equal) replaced.insert(each.number);
       freed += each.memory();
     }
   }
