@@ -44,9 +44,8 @@ class Trouble(Case):
     def test_the_correction_of_a_fast_clock_extends_no_ttl(self):
         a, b = both = self.cluster(2, faults=True)
         self.settle(both)
-        b.faults(slept=86400)
-        b("SET seen 1")
-        b.faults(clock=-86400, slept=86400)
+        b.faults(clock=-86400, slept=86400)  # by its steady clock, it has been a day ahead
+        until(lambda: "a jump of the wall clock" in b("INFO hearsay"))
         b("SET login ada EX 3600")
         self.assertEqual(round(b("TTL login"), -2), 3600)
 
