@@ -178,6 +178,8 @@ TEST_CASE("sync takes one frame, one round trip, and one write on each of the tw
 
 TEST_CASE("a peer that has not said that it takes updates gets exchanges and inquiries") {
   members both(2, 1ms);
+  both.write(0);
+  REQUIRE(both.sync(0, 2, 1s));  // a member that was new at its last answer is asked twice
   both[0].receive(
       hearsay::wire::seal(static_cast<std::uint8_t>(kind::hello), hearsay::wire::cluster_tag("hearsay"),
                           both[1].self().id(),

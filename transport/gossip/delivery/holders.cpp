@@ -88,8 +88,7 @@ inquiry holders::compose(replica_id who, const peer& via, std::span<const mark* 
   if (!known.check) known.check = {with_.written.number};
   auto next = with_.written.objects.upper_bound(known.check->after);
   for (; next != with_.written.objects.end() && room != 0; ++next) {
-    // The first copy of a new member can bring erasures of the objects about which it was asked before.
-    if (next->second.last <= known.checked && !known.said.is_new()) continue;
+    if (next->second.last <= known.checked) continue;
     body.written.push_back(next->first);
     room -= std::min(room, next->first.name.size() + item_bytes);
   }
@@ -198,6 +197,7 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   }
   known.leaving = body.leaving;
   known.voters = body.voters;
+  // Its first copy may have brought erasures of the objects about which it was asked before.
   const bool has_learned =
       std::exchange(known.said, standing::in(body.standing)).is_new() && !known.said.is_new();
   known.cannot_save = (body.standing & hello::cannot_save) != 0 || known.status_fails == true;
@@ -214,8 +214,8 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   for (std::size_t i = 0; i < body.erased.size(); ++i)
     followed &=
         follow_era(body.erased[i], i < body.erasures.size() ? body.erasures[i] : bytes(), body.holder, now);
-  if (has_learned) known.checked = 0;  // only its answers from now on count
-  if (!followed || (has_learned && known.check->after != object_key())) {
+  if (has_learned) known.checked = 0;
+  if (!followed || has_learned) {
     known.check.reset();
     all = false;
   } else if (!known.check->ends) {
