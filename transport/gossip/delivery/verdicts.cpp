@@ -32,10 +32,11 @@ sync_verdict count_holders(const sync_facts& is, std::size_t voters) {
     }
   }
   // Suppose that A and B have confirmed an erasure, and A gets an empty disk. If A and C were a majority now,
-  // they would confirm a write to the erased object. So new members count only beside a majority of the rest.
+  // they would confirm a write to the erased object. So new members count only if the other copies overlap
+  // with each earlier majority.
   const std::size_t own_new = vote && is.is_new ? count.own : 0;
   const std::size_t rest = voters - std::min(voters, newcomers.size() + own_new);
-  const bool counts_new = rest == 0 || count.own - own_new + count.others.size() > rest / 2;
+  const bool counts_new = count.own - own_new + count.others.size() >= std::min(rest, (voters + 1) / 2);
   std::ranges::copy(newcomers, std::back_inserter(counts_new ? count.others : verdict.disagreeing));
   if (!counts_new) count.own -= own_new;
   count.enough = is.saved && count.own + count.others.size() >= count.wanted;
