@@ -132,6 +132,34 @@ TEST_CASE_METHOD(one_server, "a follower copies all spaces although its round tr
   CHECK(all.run(count * 90s, has_all));
 }
 
+TEST_CASE_METHOD(one_server, "a distant follower knows of a write to a space that waits for its turn") {
+  constexpr int count = 200;
+  server_machine& second = all.add_server();
+  second.follow(server);
+  for (int i = 0; i < count; ++i)
+    all.add_device({"ann", fmt::format("list/{}", i)}, {server.name}).add("milk");
+  device& last = all.add_device({"ann", "last"}, {server.name});
+  last.add("milk"), all.run(2min);
+  for (const device& each : all.devices)
+    server.core->repair(each.space, all.now), server.serve();  // wakes them
+  all.run(1s);
+  second.stop();
+  all.latency = 800ms;
+  second.start();
+  const auto sees_no_difference = [&] {
+    return second.core->stats().partners != 0 && second.core->stats().comparing == 0;
+  };
+  REQUIRE(all.run(1min, sees_no_difference));
+  REQUIRE(stats().comparing != 0);
+  last.add("tea");
+  REQUIRE(last.sync());
+  all.run(all.latency);
+  REQUIRE(all.run(1min, sees_no_difference));
+  CHECK(second.stored_items("last") == strings{"milk", "tea"});
+  CHECK(all.run(1min, [&] { return stats().comparing == 0; }));
+  CHECK(stats().outages.empty());
+}
+
 TEST_CASE_METHOD(one_server, "a server reports that it has finished no copy for a minute") {
   device& ann = joined();
   fill(ann, 2000);

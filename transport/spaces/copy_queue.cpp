@@ -7,7 +7,7 @@
 namespace hearsay::spaces {
 
 void copy_queue::add(const std::string& space) {
-  if (!places_.contains(space)) places_.emplace(space, queue_.insert(queue_.end(), space));
+  if (!contains(space)) places_.emplace(space, queue_.insert(queue_.end(), space));
 }
 
 void copy_queue::remove(const std::string& space) {
@@ -24,17 +24,18 @@ std::string copy_queue::take() {
 
 void copy_queue::on_pulse(instant now) {
   constexpr duration load_time = std::chrono::milliseconds(50);
-  if (probed_at_ == instant::max()) return;
-  const duration trip = now - std::exchange(probed_at_, instant::max());
-  if (trip <= prompt) {
+  if (awaited_ == 0 || --awaited_ != 0) return;
+  fastest_ = std::min(fastest_, now - probed_at_);
+  const duration delay = now - probed_at_ - fastest_;
+  if (delay <= prompt) {
     turns_ = std::exchange(group_, std::min(2 * group_, most));
   } else {
-    turns_ = trip <= late || now >= turn_at_ + std::chrono::minutes(1) ? 1 : 0;
+    turns_ = delay <= late || now >= turn_at_ + std::chrono::minutes(1) ? 1 : 0;
     group_ = least;
   }
   if (turns_ != 0) turn_at_ = now;
   // Only after some round trips do these spaces request their data.
-  probe_at_ = now + load_time + std::min(3 * trip, prompt);
+  probe_at_ = now + load_time + 3 * std::min(fastest_, late);
 }
 
 }  // namespace hearsay::spaces

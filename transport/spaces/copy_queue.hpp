@@ -3,6 +3,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <list>
 #include <map>
 #include <string>
@@ -21,11 +22,12 @@ class copy_queue {
  public:
   /// After each prompt pulse, the size of a group doubles from the first to the second number.
   static constexpr std::size_t least = 4, most = 128;
-  /// After a pulse between these two times, one space gets its turn. After a later one, that is so once a
-  /// minute.
-  static constexpr duration prompt = std::chrono::seconds(1), late = std::chrono::seconds(3);
+  /// A pulse is prompt if it takes at most the first time longer than the fastest one. Up to the second time,
+  /// one space gets its turn. After a later pulse, that is so once a minute.
+  static constexpr duration prompt = std::chrono::milliseconds(750), late = std::chrono::seconds(3);
 
   bool empty() const { return queue_.empty(); }
+  bool contains(const std::string& space) const { return places_.contains(space); }
   /// Does nothing if the space is waiting already.
   void add(const std::string& space);
   void remove(const std::string& space);
@@ -35,18 +37,18 @@ class copy_queue {
   std::string take();
 
   /// When the server has to probe the partner.
-  instant probe_at() const {
-    return empty() || turns_ != 0 || probed_at_ != instant::max() ? instant::max() : probe_at_;
-  }
-  void on_probe(instant now) { probed_at_ = now; }
-  /// Notes that the partner has answered all probes.
+  instant probe_at() const { return empty() || turns_ != 0 || awaited_ != 0 ? instant::max() : probe_at_; }
+  /// Notes that probe, which is the last of so many `unanswered` ones.
+  void on_probe(std::uint64_t unanswered, instant now) { awaited_ = unanswered, probed_at_ = now; }
   void on_pulse(instant now);
 
  private:
   std::list<std::string> queue_;  // at most one name for each entry of the `space_table`
   std::map<std::string, std::list<std::string>::iterator> places_;
   std::size_t turns_ = 0, group_ = least;
-  instant probe_at_{0}, probed_at_ = instant::max(), turn_at_{0};
+  std::uint64_t awaited_ = 0;  // pulses
+  instant probe_at_{0}, probed_at_{0}, turn_at_{0};
+  duration fastest_ = duration::max();
 };
 
 }  // namespace hearsay::spaces

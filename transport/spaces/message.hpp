@@ -144,7 +144,8 @@ struct relayed {
   }
 };
 
-/// A space has gone to sleep on the sender, which is a server.
+/// A space has gone to sleep on the sender, which is a server. Or it has changed while it waits in a
+/// `copy_queue`.
 struct rested {
   std::string space{};  ///< its name
   fingerprint with{};   ///< its content

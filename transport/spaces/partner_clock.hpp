@@ -34,7 +34,7 @@ class partner_clock {
     --unanswered_;
     if (time != 0) last_ = {offset(time, now), offset(time, asked_at_)};
   }
-  bool awaits_pulse() const { return unanswered_ != 0; }
+  std::uint64_t unanswered() const { return unanswered_; }
   /// When the next probe is due.
   instant next() const { return next_; }
 

@@ -158,9 +158,8 @@ void partners::send_probe(server::connection to, partner& at, instant now) {
 
 void partners::on(server::connection from, const pulse& body, instant now) {
   if (!has(from)) return;
-  partner_clock& time = all_.at(from).time;
-  time.on_pulse(body.time, now);
-  if (!time.awaits_pulse()) with_.table.queue_of(from).on_pulse(now);
+  all_.at(from).time.on_pulse(body.time, now);
+  with_.table.queue_of(from).on_pulse(now);
 }
 
 std::int64_t partners::clock_lead() const {
@@ -281,7 +280,10 @@ void partners::tick(instant now) {
       each.silence += probe_pause;
       send_probe(which, each, now);
     }
-    if (turn_probe_at(which) <= now) with_.table.queue_of(which).on_probe(now), send_probe(which, each, now);
+    if (turn_probe_at(which) <= now) {
+      send_probe(which, each, now);
+      with_.table.queue_of(which).on_probe(each.time.unanswered(), now);
+    }
     if (each.time.next() <= now) send_probe(which, each, now);
     each.clock_lead = each.time.lead(with_.options.time(), now);
     if (answer_due(each) <= now) send_page(which, each);

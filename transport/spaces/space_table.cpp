@@ -88,6 +88,7 @@ void space_table::receive(const std::string& name, link from, bytes frame, insta
 
 void space_table::take(entry& of, link from, bytes frame, instant now) {
   if (of.is == phase::awake) {
+    if (from.is_partner()) queue_of(from.connection).remove(of.name());  // the frame makes it a peer
     if (!of.receive(from, frame, now)) unload(of, false);
     return;
   }
@@ -121,6 +122,8 @@ void space_table::add_partner(server::connection partner, const std::string& pre
   partners_[partner] = {prefix, answers_probes};
   for (entry* const each : by_use_) {
     if (!shares(prefix, *each)) continue;
+    if (each->live()->storage().is_writing())
+      each->announced = 0;  // the list for the partner lacks that write
     each == pinned_ || !answers_probes ? meet(*each, partner, now) : queue_of(partner).add(each->name());
   }
 }
@@ -130,13 +133,24 @@ void space_table::meet(entry& of, server::connection partner, instant now) {
   schedule(of, now);
 }
 
-// Otherwise the space waits for each partner from which it differs.
-bool space_table::has_turn(entry& of) {
+// A space that rests waits only for the partners from which it differs.
+void space_table::queue_resting(entry& of) {
   for (auto& [partner, with] : partners_) {
-    if (!of.differences.need_copy_from(partner) || of.turns.contains(partner)) continue;
-    with.is_paced ? with.queue.add(of.name()) : void(of.turns.insert(partner));
+    if (!of.differences.need_copy_from(partner)) {
+      with.queue.remove(of.name());
+    } else if (!of.turns.contains(partner)) {
+      with.is_paced ? with.queue.add(of.name()) : void(of.turns.insert(partner));
+    }
   }
-  return !of.turns.empty();
+}
+
+// Until its turn, a space that is awake tells the partner of each change. That one then knows that it lags.
+void space_table::announce(entry& of) {
+  const std::uint64_t vector = of.live()->engine().versions().hash();
+  if (std::exchange(of.announced, vector) == vector) return;
+  for (const auto& [partner, with] : partners_) {
+    if (with.queue.contains(of.name())) with_.out.send({partner}, rested{of.name(), fingerprint{vector}});
+  }
 }
 
 void space_table::give_turns(instant now) {
@@ -195,7 +209,8 @@ void space_table::advance(entry& of, instant now) {
   if (own && of.differences.compare(*own)) note_copied(of.name());
   count_differences(of);
   of.wanted |= !own && of.clients() != 0;  // nobody can tell them that they have everything
-  if (!stopping_ && (of.wanted || (of.copies && has_turn(of)))) return load(of, now);
+  queue_resting(of);
+  if (!stopping_ && (of.wanted || (of.copies && !of.turns.empty()))) return load(of, now);
   if (of.clients() == 0 && (stopping_ || !of.copies)) forget(of);
 }
 
@@ -294,6 +309,7 @@ void space_table::serve(entry& of, instant now) {
   loaded_space& live = *of.live();
   if (std::exchange(of.accepts_damage, false)) live.engine().accept_damage(now);
   of.serve(now);
+  announce(of);
   note_damage(of.name(), live.engine().is_damaged());
   if (of.differences.compare(live, with_.disk.confirmed(), !partners_.empty())) note_copied(of.name());
   count_differences(of);

@@ -136,6 +136,7 @@ class space_table {
     std::vector<std::pair<link, bytes>> waiting{};
     std::size_t waiting_bytes = 0;
     std::uint64_t last_write = 0, memory = 0;
+    std::uint64_t announced = 0;  // the hash of its version vector at the last `announce`
     instant due = instant::max(), ranked_at{0};
     std::list<entry*>::iterator rank{};  // in `by_use_`, while it is awake
   };
@@ -157,7 +158,8 @@ class space_table {
   void rest(entry& of, instant now);
   void load(entry& of, instant now);
   void wake(entry& of, std::unique_ptr<loaded_space> loaded, instant now);
-  bool has_turn(entry& of);
+  void queue_resting(entry& of);
+  void announce(entry& of);
   void give_turns(instant now);
   void meet(entry& of, server::connection partner, instant now);
   void take(entry& of, link from, bytes frame, instant now);
