@@ -149,9 +149,18 @@ TEST_CASE_METHOD(one_server, "a distant follower knows of a write to a space tha
   const auto sees_no_difference = [&] {
     return second.core->stats().partners != 0 && second.core->stats().comparing == 0;
   };
-  REQUIRE(all.run(1min, sees_no_difference));
-  REQUIRE(stats().comparing != 0);
-  last.add("tea");
+  SECTION("after the list") {
+    REQUIRE(all.run(1min, sees_no_difference));
+    REQUIRE(stats().comparing != 0);
+    last.add("tea");
+  }
+  SECTION("before the list, which does not show it yet") {
+    server.disk_hangs = true;
+    last.add("tea");
+    REQUIRE(all.run(1min, [&] { return stats().partners == 1; }));
+    all.run(2 * all.latency + 20ms);
+    server.disk_hangs = false;
+  }
   REQUIRE(last.sync());
   all.run(all.latency);
   REQUIRE(all.run(1min, sees_no_difference));

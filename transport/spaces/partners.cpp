@@ -190,10 +190,13 @@ void partners::send_page(server::connection to, partner& at) {
           page->reset();
         }
       },
-      [this, to, page](instant) {
+      [this, to, page](instant now) {
         if (!has(to)) return;
         all_.at(to).listing = false;
-        *page ? with_.out.send({to}, **page) : with_.out.stuck.push_back(to);
+        if (!*page) return with_.out.stuck.push_back(to);
+        with_.out.send({to}, **page);
+        // The page comes from the disk, which may have lacked the latest writes.
+        for (const stored_space& each : (*page)->page) with_.table.announce_again(each.name, now);
       });
 }
 

@@ -122,8 +122,6 @@ void space_table::add_partner(server::connection partner, const std::string& pre
   partners_[partner] = {prefix, answers_probes};
   for (entry* const each : by_use_) {
     if (!shares(prefix, *each)) continue;
-    if (each->live()->storage().is_writing())
-      each->announced = 0;  // the list for the partner lacks that write
     each == pinned_ || !answers_probes ? meet(*each, partner, now) : queue_of(partner).add(each->name());
   }
 }
@@ -151,6 +149,13 @@ void space_table::announce(entry& of) {
   for (const auto& [partner, with] : partners_) {
     if (with.queue.contains(of.name())) with_.out.send({partner}, rested{of.name(), fingerprint{vector}});
   }
+}
+
+void space_table::announce_again(const std::string& name, instant now) {
+  const auto found = all_.find(name);
+  if (found == all_.end() || found->second->is != phase::awake) return;
+  found->second->announced = 0;
+  schedule(*found->second, now);
 }
 
 void space_table::give_turns(instant now) {

@@ -82,6 +82,8 @@ class space_table {
   void add_partner(server::connection partner, const std::string& prefix, bool answers_probes, instant now);
   /// That queue, which stays empty for any other partner.
   copy_queue& queue_of(server::connection partner) { return partners_.at(partner).queue; }
+  /// Repeats what a space that is awake has told the partners for which it waits.
+  void announce_again(const std::string& name, instant now);
   void remove_partner(server::connection partner, instant now);
   /// Wakes a space in its turn, unless it has the content that a partner has reported. See
   /// `differences::add`.
