@@ -102,6 +102,21 @@ TEST_CASE_METHOD(one_server, "a follower copies hundreds of spaces over a slow l
   CHECK(copied == count);
 }
 
+TEST_CASE_METHOD(one_server, "a follower begins few copies while its disk is too slow to finish them") {
+  constexpr std::size_t count = 200;
+  for (std::size_t i = 0; i < count; ++i) all.add_device({"ann", fmt::format("list/{}", i)}).add("milk");
+  all.run(2min);
+  server_machine& second = all.add_server();
+  second.follow(server);
+  REQUIRE(all.run(1min, [&] { return second.core->stats().comparing > count / 2; }));
+  second.disk_hangs = true;  // the probes are still answered promptly
+  all.run(5s);
+  CHECK(second.core->stats().loads < count / 4);
+  second.disk_hangs = false;
+  REQUIRE(all.run(1min, [&] { return second.core->stats().comparing == 0; }));
+  CHECK(second.stored_items("list/99") == strings{"milk"});
+}
+
 TEST_CASE_METHOD(one_server, "the spaces that wait for a slow partner hold up no other partner") {
   server_machine& near = all.add_server();
   near.follow(server);

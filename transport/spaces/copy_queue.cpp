@@ -19,11 +19,13 @@ std::string copy_queue::take() {
   std::string space = queue_.front();
   --turns_;
   remove(space);
+  running_.insert(space);
   return space;
 }
 
-void copy_queue::on_pulse(instant now) {
+void copy_queue::on_pulse(const std::function<bool(const std::string&)>& still_copies, instant now) {
   constexpr duration load_time = std::chrono::milliseconds(50);
+  std::erase_if(running_, std::not_fn(still_copies));
   if (awaited_ == 0 || --awaited_ != 0) return;
   fastest_ = std::min(fastest_, now - probed_at_);
   const duration delay = now - probed_at_ - fastest_;
@@ -33,6 +35,8 @@ void copy_queue::on_pulse(instant now) {
     turns_ = delay <= late || now >= turn_at_ + std::chrono::minutes(1) ? 1 : 0;
     group_ = least;
   }
+  const std::size_t room = most_running - std::min(running_.size(), most_running);
+  turns_ = std::min(turns_, std::max<std::size_t>(room, now >= turn_at_ + stuck_time ? 1 : 0));
   if (turns_ != 0) turn_at_ = now;
   // Only after some round trips do these spaces request their data.
   probe_at_ = now + load_time + 3 * std::min(fastest_, late);

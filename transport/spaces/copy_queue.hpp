@@ -4,8 +4,10 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <list>
 #include <map>
+#include <set>
 #include <string>
 
 #include "transport/spaces/link.hpp"
@@ -21,10 +23,15 @@ namespace hearsay::spaces {
 class copy_queue {
  public:
   /// After each prompt pulse, the size of a group doubles from the first to the second number.
-  static constexpr std::size_t least = 4, most = 128;
+  static constexpr std::size_t least = 4, most = 32;
   /// A pulse is prompt if it takes at most the first time longer than the fastest one. Up to the second time,
   /// one space gets its turn. After a later pulse, that is so once a minute.
   static constexpr duration prompt = std::chrono::milliseconds(750), late = std::chrono::seconds(3);
+
+  /// Busy servers take long to load spaces, but answer probes promptly meanwhile. So while `most_running`
+  /// copies have not finished, a further one begins only once in `stuck_time`.
+  static constexpr std::size_t most_running = 32;
+  static constexpr duration stuck_time = std::chrono::seconds(10);
 
   bool empty() const { return queue_.empty(); }
   bool contains(const std::string& space) const { return places_.contains(space); }
@@ -40,11 +47,13 @@ class copy_queue {
   instant probe_at() const { return empty() || turns_ != 0 || awaited_ != 0 ? instant::max() : probe_at_; }
   /// Notes that probe, which is the last of so many `unanswered` ones.
   void on_probe(std::uint64_t unanswered, instant now) { awaited_ = unanswered, probed_at_ = now; }
-  void on_pulse(instant now);
+  /// `still_copies` says of a space that has had its turn whether it still lacks data of this partner.
+  void on_pulse(const std::function<bool(const std::string&)>& still_copies, instant now);
 
  private:
   std::list<std::string> queue_;  // at most one name for each entry of the `space_table`
   std::map<std::string, std::list<std::string>::iterator> places_;
+  std::set<std::string> running_;  // those that have had their turns, until a pulse finds them finished
   std::size_t turns_ = 0, group_ = least;
   std::uint64_t awaited_ = 0;  // pulses
   instant probe_at_{0}, probed_at_{0}, turn_at_{0};

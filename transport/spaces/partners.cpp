@@ -159,7 +159,8 @@ void partners::send_probe(server::connection to, partner& at, instant now) {
 void partners::on(server::connection from, const pulse& body, instant now) {
   if (!has(from)) return;
   all_.at(from).time.on_pulse(body.time, now);
-  with_.table.queue_of(from).on_pulse(now);
+  const auto still_copies = [&](const std::string& space) { return with_.table.copies_from(from, space); };
+  with_.table.queue_of(from).on_pulse(still_copies, now);
 }
 
 std::int64_t partners::clock_lead() const {

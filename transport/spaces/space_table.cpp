@@ -171,6 +171,11 @@ void space_table::give_turns(instant now) {
   }
 }
 
+bool space_table::copies_from(server::connection partner, const std::string& name) const {
+  const auto found = all_.find(name);
+  return found != all_.end() && found->second->differences.need_copy_from(partner);
+}
+
 bool space_table::unfinished() const {
   return copying_ != 0 ||
          std::ranges::any_of(partners_, [](const auto& each) { return !each.second.queue.empty(); });

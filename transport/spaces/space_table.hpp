@@ -93,7 +93,9 @@ class space_table {
   std::size_t copying() const { return copying_; }
   /// How many have finished that so far, or have met a partner in their turn.
   std::uint64_t copied() const { return copied_; }
-  /// True if a space has yet to do either.
+  /// True if the space has to copy what this partner has reported.
+  bool copies_from(server::connection partner, const std::string& name) const;
+  /// True if a space has yet to finish a copy, or to meet a partner.
   bool unfinished() const;
   /// True if the pinned space has all that this partner had.
   bool has_copied_pinned(server::connection partner) const;
