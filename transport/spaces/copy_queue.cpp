@@ -30,7 +30,7 @@ void copy_queue::on_pulse(const std::function<bool(const std::string&)>& still_c
   fastest_ = std::min(fastest_, now - probed_at_);
   const duration delay = now - probed_at_ - fastest_;
   if (delay <= prompt) {
-    turns_ = std::exchange(group_, std::min(2 * group_, most));
+    turns_ = std::exchange(group_, std::min(2 * group_, most_running));
   } else {
     turns_ = delay <= late || now >= turn_at_ + std::chrono::minutes(1) ? 1 : 0;
     group_ = least;

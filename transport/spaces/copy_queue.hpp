@@ -22,8 +22,8 @@ namespace hearsay::spaces {
 /// > Spaces get their turns in groups, and each group follows the pulse for a probe.
 class copy_queue {
  public:
-  /// After each prompt pulse, the size of a group doubles from the first to the second number.
-  static constexpr std::size_t least = 4, most = 32;
+  /// After each prompt pulse, the size of a group doubles, from this number up to `most_running`.
+  static constexpr std::size_t least = 4;
   /// A pulse is prompt if it takes at most the first time longer than the fastest one. Up to the second time,
   /// one space gets its turn. After a later pulse, that is so once a minute.
   static constexpr duration prompt = std::chrono::milliseconds(750), late = std::chrono::seconds(3);
