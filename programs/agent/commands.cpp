@@ -159,6 +159,8 @@ void add_files(CLI::App& app, arguments& given) {
   list.add_option_function<std::string>("PREFIX", set_key, "List only the names that begin with this");
   put.add_option("PATH", wanted.value, "File to read, or - for standard input")->required();
   get.add_option("PATH", wanted.value, "New file to write, or - for standard output")->required();
+  get.add_flag("--local", wanted.all,
+               "Do not wait: until the file has arrived, copy the one that it has replaced");
   for (CLI::App* const command : {&put, &erase}) add_wait(*command, wanted);
 }
 

@@ -110,7 +110,8 @@ struct request {
   std::int64_t amount = 1;
   std::map<std::string, std::optional<std::string>> tags{};  ///< tags to set, and without a value, to remove
   /// Includes members that are dead, gone or refused. With `get` and `watch`, it includes the later kinds:
-  /// the reply then has at least the version `with_texts`, unless the agent is older.
+  /// the reply then has at least the version `with_texts`, unless the agent is older. With `get_file`, it
+  /// includes a file that was replaced.
   bool all = false;
   copies wait = copies::none;
   std::optional<std::int64_t> lifetime{};  ///< of a key, in milliseconds

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "shared_files.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <chrono>
 #include <istream>
@@ -106,7 +108,11 @@ std::optional<reply> shared_files::get(const request& wanted, const channel& cli
     progress.found.counters = {{"received", received}, {"size", static_cast<std::int64_t>(file->size)}};
     if (!first && !answer(progress)) return std::nullopt;
     try {
-      if (all.get(name, stream, progress_pause)) return bytes.end(), with_result(result::done);
+      if (wanted.all ? all.get_local(name, stream) : all.get(name, stream, progress_pause))
+        return bytes.end(), with_result(result::done);
+      if (wanted.all)
+        throw std::runtime_error(
+            fmt::format("this agent has no version of '{}' yet: leave out --local to wait for it", name));
     } catch (const std::exception&) {
       if (bytes.begun()) bytes.end();  // the reply that follows says why
       throw;

@@ -717,6 +717,26 @@ TEST_CASE("agents share files, also with one that no command has asked") {
         std::string::npos);
 }
 
+TEST_CASE("an agent has the earlier file if the bytes of a later one are lost") {
+  const testing::folder home;
+  const agent kept(home.path("a"), {"--name", "kept", "--data-dir", home.path("kept")});
+  REQUIRE(kept({"files", "put", "photos", "cat", home.file("old", "old")}).code == 0);
+  {
+    const agent alone(home.path("b"), {"--name", "lost", "--data-dir", home.path("lost")});
+    for (const char* name : {"cat", "dog"})
+      REQUIRE(alone({"files", "put", "photos", name, home.file("new", "newer")}).code == 0);
+  }
+  std::filesystem::remove_all(home.path("lost/files"));
+  const agent lost(home.path("b"),
+                   {"--name", "lost", "--data-dir", home.path("lost"), "--seed", kept.endpoint()});
+  REQUIRE(in_time(60s, [&] { return kept.ask({"files", "list", "photos"}).size() == 2; }));
+
+  CHECK(kept({"--timeout", "1", "files", "get", "photos", "cat", "-"}).code == 4);
+  CHECK(kept({"files", "get", "photos", "cat", "-", "--local"}).text == "old");
+  CHECK(kept({"files", "get", "photos", "dog", home.path("dog"), "--local"}).code == 1);
+  CHECK_FALSE(std::filesystem::exists(home.path("dog")));
+}
+
 TEST_CASE("commands and keys are read as editors save them") {
   const testing::folder home;
   const agent one(home.path("a"));

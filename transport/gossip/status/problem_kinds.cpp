@@ -19,7 +19,8 @@ const explanation& explain(problem_kind kind) noexcept {
        "Free some space, or erase these files (hearsay files list shows what has not arrived)."},
       {"files_unavailable", "No member has the bytes of some files",
        "Bring back the machine that has put them, import a backup that has them, restore an earlier one, or "
-       "put or erase them (hearsay files list shows what has not arrived)."},
+       "put or erase them (hearsay files list shows what has not arrived, and files get --local copies an "
+       "earlier version)."},
       {"update_unsent", "An update can be neither saved nor sent",
        "Correct the save function of its type, and erase the object."},
       {"own_clock", "The clock of this node is wrong", "Set the clock, and run a time service."},
