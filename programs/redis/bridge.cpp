@@ -102,6 +102,7 @@ void bridge::start(const database& redis) {
   // do nothing. And a key that the cluster has stays as it is, since the adopted copy of a counter would add
   // to the original.
   if (first && has_peers()) node_.catch_up(3s, adopted.empty() ? 30s : 1h);
+  if (first) common_time_.start(node_, clock_);
   settled([&](keyspace& state, hearsay::replica& me) {
     for (const std::string& key : adopted) {
       if (state.type_of(key)) continue;
@@ -118,6 +119,7 @@ void bridge::stop(bool within_script) {
   if (within_script) open_ = {};
   settled([](keyspace&, hearsay::replica&) {});
   worker_ = {};
+  common_time_.stop();
   deliveries_.announce(trusted_time());
   if (!node_.leave_for_now())
     given_.node.log(
@@ -153,7 +155,9 @@ void bridge::evicted(std::string_view key) {
 }
 
 void bridge::restore(const database& redis, std::string_view key, bool overwrites) {
-  const std::int64_t trusted = trusted_time(), now = api::Milliseconds();
+  const std::int64_t now = api::Milliseconds(), lead = -clock_lag();
+  // Clocks may differ a little. Refusing for that would fail the first write after each TTL.
+  const std::int64_t trusted = lead > given_.node.gossip.max_clock_lead / 1ms ? now - lead : trusted_time();
   const bool ahead = now > trusted + clock_tolerance, was_ahead = now + clock_tolerance < hidden_until_;
   const bool may_be_hidden = (ahead || was_ahead) && !open_.contains(key) && !redis.exists(key);
   if (!may_be_hidden && !evicted_.contains(key)) return;
@@ -165,28 +169,9 @@ void bridge::restore(const database& redis, std::string_view key, bool overwrite
   });
   if (hidden && !overwrites)  // the write would begin a new key on all servers
     throw std::runtime_error(
-        fmt::format("this server's clock has jumped {} s ahead, past the TTL of '{}': set the clock, or try "
-                    "again in a minute",
+        fmt::format("this server's clock is {} s ahead, and past the TTL of '{}': set the clocks of all "
+                    "servers, and try again in a minute",
                     (now - trusted) / 1000, key.substr(0, 64)));
-}
-
-void bridge::mend_deadline(const database& redis, std::string_view key) {
-  const std::int64_t trusted = trusted_time(), behind = trusted - api::Milliseconds();
-  if (behind <= clock_tolerance) return;
-  // The jump can also be the correction of a fast clock, after which the TTL is right.
-  if (const std::int64_t at = redis.deadline_of(key); at < trusted && others_have_trusted_time())
-    redis.set_deadline(key, at + behind);
-}
-
-bool bridge::others_have_trusted_time() {
-  if (steady::now() < next_survey_) return others_agree_;
-  int votes = 0;
-  for (const hearsay::gossip::member_status& each : node_.status().members) {
-    if (each.state == "alive" && each.clock_offset)
-      votes += std::chrono::abs(*each.clock_offset) <= std::chrono::milliseconds(clock_tolerance) ? 1 : -1;
-  }
-  next_survey_ = steady::now() + 10s;
-  return others_agree_ = votes > 0;
 }
 
 void bridge::tick(const database& redis) {

@@ -16,6 +16,7 @@
 
 #include <hearsay/node.hpp>
 
+#include "common_time.hpp"
 #include "database.hpp"
 #include "deliveries.hpp"
 #include "servers.hpp"
@@ -67,8 +68,8 @@ class bridge {
   /// Before a write, brings a key back that was evicted, or hidden by a clock that was ahead. Throws
   /// `std::runtime_error` while the clock still hides it, unless the command overwrites the key anyway.
   void restore(const database& redis, std::string_view key, bool overwrites);
-  /// After a write, extends a TTL that has ended for the other servers because this clock has jumped back.
-  void mend_deadline(const database& redis, std::string_view key);
+  /// See `common_time::lag`.
+  std::int64_t clock_lag() { return common_time_.lag(); }
 
   /// Whether `tick` has to be called because the clock was set back, which also delays the timers of Redis.
   bool overdue() const;
@@ -92,7 +93,6 @@ class bridge {
   void settled(const step& then);
   bool has_peers() const;
   bool clock_went_back() const;
-  bool others_have_trusted_time();
   std::int64_t trusted_time() { return static_cast<std::int64_t>(clock_.now()); }
   void show(const database& redis, const keyspace& state, const std::string& key,
             const std::vector<slot>& slots);
@@ -114,9 +114,7 @@ class bridge {
   // Of the serving thread.
   window open_;
   std::set<std::string, std::less<>> evicted_;
-  std::int64_t hidden_until_ = 0;     // Redis may lack the keys with an earlier deadline
-  steady::time_point next_survey_{};  // of the clocks
-  bool others_agree_ = false;         // its result
+  std::int64_t hidden_until_ = 0;  // Redis may lack the keys with an earlier deadline
   bool started_ = false;
   bool adopted_ = false;  // the first start of this process is over
 
@@ -132,6 +130,7 @@ class bridge {
   hearsay::node node_;
   hearsay::shared<keyspace> state_;
   servers servers_;
+  common_time common_time_;
   deliveries deliveries_;  // of the worker
   std::jthread worker_;
 };

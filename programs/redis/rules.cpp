@@ -25,8 +25,21 @@ void tell_whole(const write_command& c, std::size_t key) {
 }
 
 void tell_deadline(const write_command& c) {
-  if (c.exists()) c.shared.mend_deadline(c.redis, c[1]);
   c.tell({.does = c.exists() ? change::expire : change::drop, .number = c.redis.deadline_of(c[1])});
+}
+
+// Redis has added a TTL to its own clock. If that is slow, the key would end early on all other servers.
+void tell_ttl(const write_command& c) {
+  if (const std::int64_t lag = c.shared.clock_lag(); lag > 0) {
+    if (const std::int64_t at = c.redis.deadline_of(c[1]); at < never - lag)
+      c.redis.set_deadline(c[1], at + lag);
+  }
+  tell_deadline(c);
+}
+
+// For a command whose options begin at this word.
+void tell_expiry(const write_command& c, std::size_t first) {
+  c.has("ex", first, c.size()) || c.has("px", first, c.size()) ? tell_ttl(c) : tell_deadline(c);
 }
 
 void tell_removed(const write_command& c, kind type, std::vector<std::string> members) {
@@ -71,6 +84,10 @@ void flush(write_command& c) {
 }
 
 void expire(write_command& c) {
+  if (c.run() && done(c)) tell_ttl(c);
+}
+
+void expire_at(write_command& c) {
   if (c.run() && done(c)) tell_deadline(c);
 }
 
@@ -125,13 +142,13 @@ void set(write_command& c) {
   // Later servers have more conditions, such as IFEQ.
   if (c.has("get", 3, c.size()) ? c.exists() && c.redis.text_of(c[1], {}) != c[2] : c.result().null()) return;
   c.tell({change::put, {}, std::string(c[2])});
-  if (!c.exists() || c.redis.deadline_of(c[1]) != never) tell_deadline(c);
+  if (!c.exists() || c.redis.deadline_of(c[1]) != never) tell_expiry(c, 3);
 }
 
-void set_with_deadline(write_command& c) {
+void set_with_ttl(write_command& c) {
   if (!c.run()) return;
   c.tell({change::put, {}, std::string(c[3])});
-  tell_deadline(c);
+  tell_ttl(c);
 }
 
 void rewrite(write_command& c) {
@@ -148,7 +165,7 @@ void extend(write_command& c) {
 }
 
 void get_and_expire(write_command& c) {
-  if (c.run() && c.size() > 2 && !c.result().null()) tell_deadline(c);
+  if (c.run() && c.size() > 2 && !c.result().null()) tell_expiry(c, 2);
 }
 
 // INCR key, INCRBY key amount, and HINCRBY key field amount.
@@ -263,8 +280,8 @@ const std::map<std::string_view, rule> all{
     {"flushdb", flush},
     {"expire", expire},
     {"pexpire", expire},
-    {"expireat", expire},
-    {"pexpireat", expire},
+    {"expireat", expire_at},
+    {"pexpireat", expire_at},
     {"persist", persist},
     {"copy", copy},
     {"rename", copy},
@@ -284,8 +301,8 @@ const std::map<std::string_view, rule> all{
     {"getset", get_and<set_many>},
     {"mset", set_many},
     {"msetnx", set_many},
-    {"setex", set_with_deadline},
-    {"psetex", set_with_deadline},
+    {"setex", set_with_ttl},
+    {"psetex", set_with_ttl},
     {"incrbyfloat", rewrite},
     {"append", extend},
     {"setrange", extend},

@@ -16,6 +16,12 @@ def statuses(server):
     return {name: status for name, _, status in server("HEARSAY.MEMBERS")}
 
 
+def restart_with_clock(server, lead):
+    server.kill()
+    server.faults(clock=lead)
+    server.start()
+
+
 class Trouble(Case):
     def test_keys_return_when_a_clock_has_been_ahead(self):
         a, b = both = self.cluster(2, faults=True)
@@ -24,7 +30,7 @@ class Trouble(Case):
         before = a.content()
         b.faults(clock=3600)
         self.assertEqual(b("EXISTS session login"), 0)
-        self.assertIn("clock has jumped", b("HSET session seen 1"))
+        self.assertIn("clock is 3600 s ahead", b("HSET session seen 1"))
         self.assertEqual(b("SET other 1"), "OK")
         b("DEL other")
         b.faults(clock=0)
@@ -42,12 +48,36 @@ class Trouble(Case):
         self.assertEqual([round(each(f"TTL {key}"), -2) for each in both for key in ("cart", "login")], [3600] * 4)
 
     def test_the_correction_of_a_fast_clock_extends_no_ttl(self):
-        a, b = both = self.cluster(2, faults=True)
-        self.settle(both)
-        b.faults(clock=-86400, slept=86400)  # by its steady clock, it has been a day ahead
-        until(lambda: "a jump of the wall clock" in b("INFO hearsay"))
+        a, b = self.cluster(2, faults=True)
+        restart_with_clock(b, 86400)
+        b.faults(clock=0)
         b("SET login ada EX 3600")
         self.assertEqual(round(b("TTL login"), -2), 3600)
+
+    def test_a_clock_that_stays_behind_shortens_no_ttl(self):
+        a, b, slow = three = self.cluster(3, faults=True)
+        a("HSET cart item 1"), a("MSET read 1 dated 1")
+        self.settle(three)
+        restart_with_clock(slow, -86400)
+        slow("HEARSAY.ONLINE no")
+        in_an_hour = int(time.time()) + 3600
+        for command in ("EXPIRE cart 3600", "GETEX read PX 3600000", f"EXPIREAT dated {in_an_hour}", "SETEX plain 3600 1",
+                        "SET login ada EX 3600", "SET login eve KEEPTTL", f"SET fixed 1 EXAT {in_an_hour}", "SET last 1"):
+            slow(command)
+        slow("HEARSAY.ONLINE yes")
+        until(lambda: a("GET last"), "1")
+        keys = "cart", "read", "dated", "plain", "login", "fixed"
+        self.assertEqual({key: round(a(f"TTL {key}") / 600) for key in keys}, dict.fromkeys(keys, 6))
+
+    def test_a_clock_that_stays_ahead_replaces_no_key(self):
+        a, b, fast = three = self.cluster(3, faults=True)
+        a("HSET cart item 1"), a("EXPIRE cart 3600")
+        self.settle(three)
+        restart_with_clock(fast, 86400)
+        self.assertRegex(str(fast("HSET cart other 1")), r"clock is 86\d{3} s ahead")
+        fast.faults(clock=0)
+        self.assertEqual(fast("HSET cart other 1"), 1)
+        until(lambda: a("HLEN cart"), 2)
 
     def test_a_clock_that_stays_ahead_removes_only_what_has_expired_everywhere(self):
         a, b = both = self.cluster(2, faults=True)
