@@ -33,6 +33,18 @@ TEST_CASE("a full space refuses growth, and a user can always free room by erasi
   CHECK(with.all.run(5s, [&] { return ann.problem().empty(); }));
 }
 
+TEST_CASE("a space that is full of erased names says so, and works again with a higher limit") {
+  one_server with({.space_bytes = 5000});
+  device& ann = with.joined({.valid = 1min});
+  for (int i = 0; i < 100; ++i)
+    ann.engine->erase(fmt::format("room {}", i), with.all.now), with.all.run(30ms);
+  CHECK(with.has_problem(ann, "The names of 100 erased objects keep their room"));
+  ann.add("milk");
+  CHECK(!ann.sync());
+  ann.token.bytes = 100'000;
+  CHECK(ann.sync(1min));
+}
+
 TEST_CASE("a space beyond the limit of a token can shrink, but not grow") {
   one_server with({.space_bytes = 5000});
   device &ann = with.joined({.bytes = 100'000}), &bob = with.joined({.user = "bob", .valid = 1min});

@@ -135,10 +135,14 @@ class client::parts {
     if (!channel_) return;
     if (!channel_->refuses_writes()) check_.reset();
     if (const auto allowed = channel_->lacks_room()) {
+      const std::size_t names = engine_.objects().erased_names();
       report(event_kind::server_refuses,
              fmt::format("the space '{}' is full: the server refuses updates that take it beyond {} bytes. "
-                         "Erase something, or get a token with a higher claim 'bytes'",
-                         options_.space, *allowed));
+                         "Erase something, or get a token with a higher claim 'bytes'{}",
+                         options_.space, *allowed,
+                         names == 0 ? ""
+                                    : fmt::format(". The names of {} erased objects keep their room for good",
+                                                  names)));
     } else if (channel_->has_refused_writes()) {
       report(event_kind::server_refuses,
              fmt::format("the token only allows to read '{}', so earlier updates of this client stay here",
