@@ -154,13 +154,14 @@ void record_file::write(std::span<const gossip::storage_write* const> changes) {
     execute(db, "BEGIN IMMEDIATE");
     auto& [erase, put] = *prepared_;
     bytes value;
-    bool erased = false;
+    bool erased = false, emptied = false;
     for (const gossip::storage_write* const each : changes) {
       for (const auto& [first, end] : each->erased) {
         erase.bind(1, first);
         erase.bind(2, end);
         erase.next();
         erased = true;
+        emptied |= first.empty();
       }
       for (const auto& [key, content] : each->records) {
         value = stored(std::as_bytes(std::span(key)), content);
@@ -173,6 +174,8 @@ void record_file::write(std::span<const gossip::storage_write* const> changes) {
     if (erased || cramped_)
       execute(db, cramped_ ? "PRAGMA incremental_vacuum(32)" : "PRAGMA incremental_vacuum");
     execute(db, "COMMIT");
+    // Or the content of a deleted space would stay in these two files, since no further write follows.
+    if (emptied) sqlite3_wal_checkpoint_v2(db, nullptr, SQLITE_CHECKPOINT_TRUNCATE, nullptr, nullptr);
   } catch (...) {
     cramped_ |= sqlite3_errcode(db) == SQLITE_FULL;
     sqlite3_exec(db, "ROLLBACK", nullptr, nullptr, nullptr);

@@ -5,6 +5,7 @@ import re
 import resource
 import shutil
 import socket
+import subprocess
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -53,6 +54,22 @@ def test_a_deleted_space_is_gone_from_servers_and_clients(site):
         until(lambda: server.ask("GET", "/spaces")[1]["spaces"], [{"name": "list/1", "bytes": 0, "deleted": True}])
         assert server.ask("GET", "/spaces/list/1")[0] == 410
         assert not any(b"a secret" in each.read_bytes() for each in server.folder.iterdir() if each.is_file())
+
+
+def test_a_running_client_removes_a_deleted_space_from_its_files(site):
+    server = site.server()
+    node = site.client(server, data_dir=site.folder / "ann")
+    for key in range(200):
+        node.map("m")[f"diary {key}"] = "a secret of ann" * 20
+        node.sync()
+    node.sync(2, PATIENCE)
+
+    def finds_secret():  # in another process, since closing a file would release the locks of this one
+        return subprocess.run(["grep", "-rq", "a secret", site.folder / "ann"]).returncode == 0
+
+    assert finds_secret()
+    assert server.ask("DELETE", "/spaces/list/1")[0] == 200
+    until(finds_secret, False)
 
 
 def test_a_client_of_a_deleted_space_makes_no_empty_backup(site):
