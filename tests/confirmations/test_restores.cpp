@@ -241,6 +241,14 @@ TEST_CASE("an old machine neither erases the writes of a recovered cluster, nor 
   CHECK(all.read(2, set) == (has_content ? token_set{1, 2} : token_set{2}));
 }
 
+TEST_CASE("an old machine does not bring back an object that was dropped before a restored backup") {
+  recovery all(/*has_content=*/false, /*misses_erasure=*/true);
+  CHECK(tokens::import(all[0], all.backup, all.now(), /*restores=*/true).empty());
+  all.heal();
+  all.run_for(2min);
+  for (std::size_t i = 0; i < all.size(); ++i) CHECK(all.read(i, set).empty());
+}
+
 TEST_CASE("an old machine does not undo a restore with a drop that is older than the backup") {
   members all(3);
   all.crash(0), all.crash(1);

@@ -36,13 +36,14 @@ bool import_at(gossip::engine& node, const subject& which, const records& file, 
   const hearsay::timestamp shown = gossip::latest_shown(content);
   auto deltas = gossip::to_import(gossip::deltas_of(std::move(content)));
   std::erase_if(deltas, [&](const gossip::object_delta& each) { return each.object.name != which.name; });
+  const bool has_object = std::ranges::any_of(deltas, [](const auto& each) { return each.object.type != 0; });
   bool found = false;
   gossip::import_backup(std::move(deltas), shown, restores, node.options().update_bytes,
                         [&](const auto& step) {
                           step(node, now);
                           found = true;
                         });
-  return found;
+  return restores ? has_object : found;
 }
 
 }  // namespace

@@ -31,18 +31,18 @@ std::vector<std::string> import_backup(std::vector<object_delta> deltas, timesta
     std::erase_if(parts, [](const object_delta& each) { return each.object.type == 0; });
     const bool is_object = !parts.empty();
     std::erase_if(parts, [](const object_delta& each) { return each.delta.empty(); });
-    if (restores) {
-      if (is_object)
-        in_turn([&](engine& to, instant now) {
-          parts.empty() ? to.erase(name, now) : to.restore(std::move(parts), now, shown);
-        });
+    if (restores && is_object) {
+      in_turn([&](engine& to, instant now) {
+        parts.empty() ? to.erase(name, now) : to.restore(std::move(parts), now, shown);
+      });
       continue;
     }
+    // A restore needs this for a dropped name, too, or a machine of the old cluster would bring it back.
     std::string obstacle;
     if (era != 0) in_turn([&](engine& to, instant now) { obstacle = to.adopt_era(name, era, now); });
     if (!obstacle.empty() && warnings.size() < most_warnings) {
       warnings.push_back(fmt::format(
-          "'{}' was dropped or restored before the backup, and the import cannot take that over, because {}. "
+          "'{}' was dropped or restored before the backup, and this node cannot take that over, because {}. "
           "A machine of the old cluster would erase it again, so empty its data folder before it joins",
           name, obstacle));
     }

@@ -85,6 +85,20 @@ void await_names(runner& here, const backup_report& imported) {
   }
 }
 
+// Whether `import_backup` will try to take over an era. A restored object gets a new one.
+bool has_unknown_era(runner& here, const backup_objects& found, bool restores) {
+  std::map<std::string_view, std::uint64_t> eras;
+  for (const gossip::object_delta& each : found.deltas) eras[each.object.name] = each.object.era;
+  for (const backup_report::object& each : found.report.objects) {
+    if (restores) eras.erase(each.name);
+  }
+  bool unknown = false;
+  here.run([&](const gossip::engine& engine) {
+    for (const auto& [name, era] : eras) unknown |= era > engine.objects().era(std::string(name));
+  });
+  return unknown;
+}
+
 // An import keeps the eras of its backup only if the node knows that they erase nothing.
 void learn_about_cluster(runner& here) {
   constexpr gossip::duration quiet = std::chrono::seconds(3);
@@ -172,14 +186,13 @@ class import_run {
 
   void prepare(backup_objects& found) const try {
     if (here_.mail().closed()) throw gossip::storage_error("the node has stopped");
+    if (has_unknown_era(here_, found, plan_.restores)) learn_about_cluster(here_);
     if (plan_.restores) {
       leave_out_damaged(found);
       check_stamps(here_, found);
       if (plan_.majority_patience) require_caught_up();
       if (role_.stores()) require_room();
       if (plan_.majority_patience) require_majority();  // the steps before can take long
-    } else if (std::ranges::any_of(found.deltas, [](const auto& each) { return each.object.era != 0; })) {
-      learn_about_cluster(here_);
     }
     if (plan_.is_abandoned && plan_.is_abandoned()) throw gossip::storage_error("the command has ended");
   } catch (const gossip::storage_error& error) {
