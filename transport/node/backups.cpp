@@ -12,6 +12,7 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/files/backup_reader.hpp"
+#include "transport/files/damage_mark.hpp"
 #include "transport/node/folder/shared_folder.hpp"
 #include "transport/node/import_run.hpp"
 #include "transport/node/majority_waits.hpp"
@@ -105,6 +106,10 @@ void require_export(transport::runner& here) {
   transport::require_no_lock();
 }
 
+void add_damage(const transport::node_role& of, std::vector<std::string>& flaws) {
+  if (const auto damage = transport::damage_mark::problem(of.folder())) flaws.push_back(damage->text);
+}
+
 /// Only the keeper of a shared folder can read its database, so a temporary node copies the data.
 class folder_copy {
  public:
@@ -142,6 +147,7 @@ class folder_copy {
       role_.shared()->connect_copy(core, dialled);  // another process may have become the keeper
       core.run([&](const gossip::engine& engine) { is_in_vain = engine.cannot_catch_up(); });
     }
+    add_damage(role_, flaws);
     if (!is_in_vain && has_all.get()) return flaws;
     // A keeper whose first copy is unfinished lets nobody catch up, but it may have the only copy of some
     // writes.
@@ -200,6 +206,7 @@ std::vector<std::string> detail::backup_access::export_to(
   const auto kept = here.files()->keep_bytes();
   std::vector<std::string> flaws;
   if (std::string flaw = here.saving().prepare_export(warn); !flaw.empty()) flaws.push_back(std::move(flaw));
+  add_damage(*from.role_, flaws);
   // In memory, since the disk may be full, and a slow reader must not keep updates from being saved.
   transport::backup_records records;
   for (auto& [key, value] : here.disk()->snapshot()) {

@@ -227,6 +227,57 @@ TEST_CASE("all records outside a damaged page survive", "[data_dir]") {
   }
 }
 
+TEST_CASE("lost records fail the health and the exports until a peer or an operator mends them",
+          "[data_dir]") {
+  const bool has_copy = GENERATE(false, true), is_shared = !has_copy && GENERATE(false, true);
+  CAPTURE(has_copy, is_shared);
+  home here;
+  auto options = here.options();
+  if (is_shared) options.shared_dir = std::exchange(options.data_dir, {});
+  auto of_peer = quick_options();
+  of_peer.data_dir = here.path / "peer";
+  of_peer.secret = options.secret = hearsay::key_pair().secret();
+  options.name = "here", of_peer.name = "peer";
+  std::optional<hearsay::node> node(std::in_place, options), peer(std::in_place, of_peer);
+  for (int i = 0; i < 100; ++i) add(*node, std::to_string(i) + std::string(300, 'x')), node->sync();
+  if (has_copy) {
+    node->add_peer(peer->endpoint());
+    REQUIRE(peer->catch_up(deadline, deadline));
+    REQUIRE(eventually([&] { return count(*peer) == 100; }));
+    peer->sync();
+  }
+  node.reset(), peer.reset();
+  if (!has_copy) fs::remove_all(of_peer.data_dir);
+  const fs::path file = here.path / "data" / "state.sqlite";
+  fs::resize_file(file, fs::file_size(file) - 4 * 4096);
+
+  const auto complains = [&] {
+    const auto problems = node->health();
+    return std::ranges::any_of(problems,
+                               [](const auto& each) { return each.text.ends_with("lost-records"); });
+  };
+  for (const char* backup : {"first", "after a restart"}) {
+    node.reset(), node.emplace(options);
+    REQUIRE(count(*node) < 100);
+    CHECK(eventually(complains));
+    CHECK_THROWS_WITH(node->export_to(here.path / backup), Catch::Contains("stored records were damaged"));
+  }
+  peer.emplace(of_peer);
+  node->add_peer(peer->endpoint());
+  REQUIRE(peer->catch_up(deadline, deadline));
+  if (has_copy) {
+    CHECK(eventually([&] { return !complains(); }));
+    CHECK(eventually([&] { return count(*node) == 100; }));
+  } else {
+    REQUIRE(node->catch_up(deadline, deadline));
+    CHECK_THROWS_WITH(node->export_to(here.path / "beside"), Catch::Contains("stored records were damaged"));
+    REQUIRE(fs::remove(here.path / "data" / "lost-records"));
+    node.reset(), node.emplace(options);
+    CHECK_FALSE(complains());
+  }
+  CHECK_NOTHROW(node->export_to(here.path / "last"));
+}
+
 TEST_CASE("a damaged byte in the write-ahead log is reported, and an interrupted write is not",
           "[data_dir]") {
   home here;

@@ -72,7 +72,12 @@ class durability {
   void note_sources(const seed_addresses& more);
   /// Notes that copy. The storage forgets the sources after it has the data.
   void note_copied();
-  /// True until then if the storage has lost records.
+  /// Call this before `note_caught_up` if the data came from a peer that does not have them from this node.
+  /// The storage then forgets its `records::kind::damage`, after it has the data.
+  void note_repaired() {
+    if (lack() != nullptr) outdated_.insert(records::kind::damage);
+  }
+  /// True until `note_copied` if the storage has lost records.
   bool has_lost_records() const;
   /// Notes that an object has taken receipts whose tombstones may be gone. The storage gets the note first.
   void note_dead_entries();

@@ -54,6 +54,9 @@ records::content recorder::load() {
   if (!completeness_ && !role_rules(limits_).starts_caught_up) note(records::completeness());
   // The write that removes the damaged records takes this along, or the next process would miss nothing.
   if (found.damaged != 0) note(*found.completeness);
+  // A server does not catch up without a repair, so its completeness says the same.
+  if (found.damaged != 0 && !role_rules(limits_).starts_caught_up)
+    note(records::kind::damage, wire::encode(true));
   if (!found.useless.erased.empty()) write(std::move(found.useless));
   return found;
 }

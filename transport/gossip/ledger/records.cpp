@@ -188,7 +188,8 @@ content read(const std::function<void(const storage::reader&)>& load) {
         case kind::dropped:
           found.dropped = decoded<bool>(*value);
           break;
-        default:  // of a later version, which may be back soon
+        case kind::damage:  // only the owner of the storage acts on it
+        default:            // of a later version, which may be back soon
           break;
       }
     } catch (const decode_error&) {

@@ -73,6 +73,7 @@ enum class kind : char {
   leftovers = 'k',
   sources = 'l',
   dead_entries = 'm',
+  damage = 'n',
   // A sync server keeps a record of its own under 's'.
   times = 't',
   dropped = 'z'

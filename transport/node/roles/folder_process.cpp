@@ -19,7 +19,7 @@ class folder_process final : public node_role {
   }
   std::vector<gossip::diagnosis> problems() const override {
     using subject = gossip::problem::subject;
-    std::vector<gossip::diagnosis> all;
+    std::vector<gossip::diagnosis> all = node_role::problems();
     if (std::string why = folder_->problem(); !why.empty())
       all.push_back({{subject::storage, {}, std::move(why)}, gossip::problem_kind::cannot_save});
     if (std::string why = folder_->doubt(); !why.empty())

@@ -9,6 +9,7 @@
 
 #include <hearsay/node/detail/role_traits.hpp>
 
+#include "transport/files/damage_mark.hpp"
 #include "transport/node/conditions.hpp"
 #include "transport/node/runner.hpp"
 
@@ -32,7 +33,10 @@ class node_role {
   /// See `node_status::name`.
   virtual std::string name() const { return core->options().members ? core->options().members->name : ""; }
   /// The problems of which the engine does not know.
-  virtual std::vector<gossip::diagnosis> problems() const { return {}; }
+  virtual std::vector<gossip::diagnosis> problems() const {
+    const auto damage = stores() ? damage_mark::problem(folder()) : std::nullopt;
+    return damage ? std::vector{*damage} : std::vector<gossip::diagnosis>();
+  }
   /// Returns when the program may use an object that it opens.
   virtual void prepare(const gossip::object&, open_objects::maker*) {}
   virtual void add_peer(const std::string& endpoint) { core->add_peer(endpoint); }

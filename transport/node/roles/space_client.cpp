@@ -29,10 +29,11 @@ class space_client final : public node_role {
   }
   std::string name() const override { return space_; }
   std::vector<gossip::diagnosis> problems() const override {
-    std::optional<gossip::diagnosis> found;
-    core->run([&](const gossip::engine&) { found = core->link().problem(); });
-    if (!found) return {};
-    return {*found};
+    std::vector<gossip::diagnosis> all = node_role::problems();
+    core->run([&](const gossip::engine&) {
+      if (const auto found = core->link().problem()) all.push_back(*found);
+    });
+    return all;
   }
   void add_peer(const std::string&) override {
     throw detail::worded<std::logic_error>(phrase::about_call("add_peer") + "a node with " +

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: BSL-1.0
+#include "transport/files/damage_mark.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+
+#include "transport/gossip/ledger/records.hpp"
+#include "transport/system/file.hpp"
+
+namespace hearsay::transport::damage_mark {
+namespace {
+
+std::filesystem::path mark_in(const std::string& data_dir) {
+  return std::filesystem::path(data_dir) / "lost-records";
+}
+
+}  // namespace
+
+void follow(const std::string& data_dir, std::span<const gossip::storage_write* const> writes) {
+  using gossip::storage_write;
+  const std::string key = gossip::records::key(gossip::records::kind::damage);
+  for (const storage_write* const each : writes) {
+    if (std::ranges::count(each->erased, key, &storage_write::range::first) != 0)
+      std::filesystem::remove(mark_in(data_dir));
+    if (std::ranges::count(each->records, key, &storage_write::record::key) != 0) {
+      open_file::for_appending(mark_in(data_dir));
+      sync_names(data_dir);
+    }
+  }
+}
+
+std::optional<gossip::diagnosis> problem(const std::string& data_dir) {
+  if (std::error_code unreadable; !std::filesystem::exists(mark_in(data_dir), unreadable))
+    return std::nullopt;
+  return {{{gossip::problem::subject::storage,
+            {},
+            fmt::format("stored records were damaged, and no peer has replaced them, so any object can lack "
+                        "updates or be missing. If no peer has the data, import a backup, and delete {}",
+                        mark_in(data_dir).string())},
+           gossip::problem_kind::object_incomplete}};
+}
+
+}  // namespace hearsay::transport::damage_mark
