@@ -251,4 +251,27 @@ TEST_CASE_METHOD(one_server,
   CHECK(batches() == before);
 }
 
+TEST_CASE_METHOD(one_server,
+                 "two servers that follow each other continue on one connection if the other ends") {
+  server_machine& second = all.add_server();
+  second.follow(server), server.follow(second);
+  device& ann = all.add_device({}, {server.name});
+  ann.add("milk"), all.run(5s);
+  server.core->revoke("bob", all.now), server.serve();  // so that both registries have sent frames
+  all.run(10s);
+  const bool first_ends = GENERATE(false, true);
+  CAPTURE(first_ends);
+  (first_ends ? second : server).stop_following();
+  all.cut(all.connections_of(second).at(first_ends ? 0 : 1));
+  all.run(5s);
+  REQUIRE(stats().partners == 1);
+
+  const std::uint64_t issued = all.wall();
+  server.core->revoke("eve", all.now), server.serve();
+  ann.add("tea");
+  all.run(5s);
+  CHECK(is_revoked(second, "eve", issued));
+  CHECK(second.stored_items("list") == strings{"milk", "tea"});
+}
+
 }  // namespace spaces_test::partners_test

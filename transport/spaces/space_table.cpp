@@ -183,7 +183,13 @@ bool space_table::unfinished() const {
 
 void space_table::remove_partner(server::connection partner, instant now) {
   if (partners_.erase(partner) == 0) return;
-  for (entry* const each : by_use_) each->remove({partner}, now);
+  for (entry* const each : by_use_) {
+    each->remove({partner}, now);
+    // Two servers that follow each other have two connections, and an engine keeps only the one used last.
+    for (const auto& [other, with] : partners_) {
+      if (shares(with.prefix, *each) && !with.queue.contains(each->name())) meet(*each, other, now);
+    }
+  }
   for (const auto& [name, each] : all_) {
     each->differences.remove(partner), count_differences(*each);
     if (each->is == phase::resting) schedule(*each, now);  // it may have waited only for this partner
