@@ -11,6 +11,7 @@ namespace {
 constexpr duration settle_pause =
     std::chrono::milliseconds(100);                       // between looks at a space that should sleep
 constexpr duration least_idle = std::chrono::seconds(1);  // before a space makes room for another one
+constexpr duration read_pause = std::chrono::minutes(1);  // before a copy reads again what it could not read
 constexpr std::size_t spaces_at_once = 64;                // in a `tick`
 
 }  // namespace
@@ -249,7 +250,10 @@ void space_table::read(entry& of, std::function<void()> work, std::function<void
         if (!*failure) return done(*still, now), advance(*still, now);
         with_.host.log(fmt::format("the space '{}' cannot be loaded: {}", still->name(), **failure));
         dismiss(*still, reason::busy, "the server cannot read this space from its disk", now);
-        forget(*still);
+        if (!still->copies) return forget(*still);
+        // The partner does not report the difference again.
+        still->is = phase::unknown;
+        put_off(*still, now + read_pause);
       });
 }
 
@@ -281,10 +285,8 @@ void space_table::load(entry& of, instant now) {
   const std::uint64_t needed = loaded_space::memory_for(of.known.bytes);
   if (!make_room(needed, of, now)) {
     if (of.wanted) dismiss(of, reason::busy, "the server has no memory for this space at the moment", now);
-    of.wanted = false;
-    of.waiting = {}, of.waiting_bytes = 0;
-    if (of.copies) return schedule(of, now + least_idle);
-    if (of.clients() == 0) forget(of);
+    put_off(of, of.copies ? now + least_idle : instant::max());
+    if (!of.copies && of.clients() == 0) forget(of);
     return;
   }
   set_memory(of, needed);
@@ -298,6 +300,14 @@ void space_table::load(entry& of, instant now) {
         *loaded = std::make_unique<loaded_space>(name, with.options, with.disk, seed, now);
       },
       [this, loaded](entry& still, instant then) { wake(still, std::move(*loaded), then); });
+}
+
+// Gives up an attempt to load a space. The engines repeat the frames that have waited for it.
+void space_table::put_off(entry& of, instant next_attempt) {
+  of.wanted = false;
+  of.waiting = {}, of.waiting_bytes = 0;
+  set_memory(of, 0);
+  schedule(of, next_attempt);
 }
 
 void space_table::wake(entry& of, std::unique_ptr<loaded_space> loaded, instant now) {

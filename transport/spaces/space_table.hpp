@@ -161,6 +161,7 @@ class space_table {
   void look_up(entry& of);
   void rest(entry& of, instant now);
   void load(entry& of, instant now);
+  void put_off(entry& of, instant next_attempt);
   void wake(entry& of, std::unique_ptr<loaded_space> loaded, instant now);
   void queue_resting(entry& of);
   void announce(entry& of);

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// The status of a server is not clean while its disk lacks data that a partner has shown.
+
+#include "tests/spaces/one_server.hpp"
+
+namespace spaces_test::follower_status_test {
+
+bool is_clean(const server_machine& at) {
+  const spaces::server_stats status = at.core->stats();
+  return status.partners != 0 && status.comparing == 0 && status.outages.empty();
+}
+
+TEST_CASE_METHOD(one_server, "a follower that cannot read a space says so, and copies it later") {
+  joined().add("milk");
+  all.run(1s), sleep();
+  server_machine& second = all.add_server();
+  second.disk.unreadable = "list";
+  second.follow(server);
+  CHECK_FALSE(all.run(5min, [&] { return is_clean(second); }));
+  CHECK(second.logged.size() < 10);
+
+  second.disk.unreadable = "*";
+  REQUIRE(all.run(2min, [&] { return is_clean(second); }));
+  CHECK(second.stored_items("list") == strings{"milk"});
+  CHECK(second.core->stats().ready);
+}
+
+}  // namespace spaces_test::follower_status_test
