@@ -26,4 +26,17 @@ TEST_CASE_METHOD(one_server, "a follower that cannot read a space says so, and c
   CHECK(second.core->stats().ready);
 }
 
+TEST_CASE_METHOD(one_server, "a follower without memory for a space that its partner has in use says so") {
+  server_machine& second = all.add_server({.memory_bytes = 1});  // one space always fits
+  second.follow(server);
+  device& bob = all.add_device({"bob", "other"}, {second.name});
+  REQUIRE(all.run(10s, [&] { return bob.engine->caught_up(); }));
+  all.add_device({}, {server.name}).add("milk");
+  for (int i = 0; i < 20; ++i) bob.count(1), all.run(500ms);
+  REQUIRE(second.stored_items("list").empty());
+
+  REQUIRE(all.run(1min, [&] { return is_clean(second); }));
+  CHECK(second.stored_items("list") == strings{"milk"});
+}
+
 }  // namespace spaces_test::follower_status_test

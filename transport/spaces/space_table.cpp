@@ -99,6 +99,11 @@ void space_table::take(entry& of, link from, bytes frame, instant now) {
     // A partner makes rounds until the space sleeps there, too. Each would wake the other for ever.
     if (!opened || (told && of.known.rests_with && told->matches(*of.known.rests_with))) return;
     of.wanted = true;
+    // The status has to show the difference even if the space cannot be loaded now.
+    if (told && from.is_partner() && !of.differences.need_copy_from(from.connection)) {
+      of.differences.add(from.connection, told, false);
+      of.turns.insert(from.connection);  // the partner has begun already
+    }
   }
   if (of.waiting_bytes >= most_waiting) return;
   of.waiting_bytes += frame.size() + sizeof(of.waiting.front());
