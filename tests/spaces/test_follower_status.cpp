@@ -11,6 +11,33 @@ bool is_clean(const server_machine& at) {
   return status.partners != 0 && status.comparing == 0 && status.outages.empty();
 }
 
+/// A server at which the space "list" is awake, and a partner that sends only what the test tells it to.
+struct scripted_partner : one_server {
+  scripted_partner() {
+    ann.add("milk");
+    REQUIRE(ann.sync());
+    partner.send(spaces::follow{"", all.token_for({"server", "*", right::admin})});
+    all.run(1s);
+    partner.send(spaces::listed{});
+    send(gossip::digest{.hash = ann.engine->versions().hash()});
+    all.run(1s);
+    REQUIRE(is_clean(server));
+  }
+  void send(const auto& body) { partner.send(spaces::relayed{"list", frame_of({7}, body)}); }
+  /// The partner is never silent meanwhile, which would show in the status, too.
+  bool becomes_clean(duration most) {
+    for (const instant end = all.now + most; all.now < end;) {
+      partner.send(spaces::probe());
+      if (all.run(1s, [&] { return is_clean(server); })) return true;
+    }
+    return false;
+  }
+
+  const gossip::exchange update = real_update();
+  device& ann = joined();
+  raw_end partner{all, server};
+};
+
 TEST_CASE_METHOD(one_server, "a follower that cannot read a space says so, and copies it later") {
   joined().add("milk");
   all.run(1s), sleep();
@@ -37,6 +64,19 @@ TEST_CASE_METHOD(one_server, "a follower without memory for a space that its par
 
   REQUIRE(all.run(1min, [&] { return is_clean(second); }));
   CHECK(second.stored_items("list") == strings{"milk"});
+}
+
+TEST_CASE_METHOD(scripted_partner,
+                 "an earlier copy from a partner does not end a difference that it reports") {
+  gossip::version_vector theirs = ann.engine->versions();
+  theirs.raise(update.runs.at(0).origin, 1);
+  partner.send(spaces::rested{"list", {theirs.hash()}});
+  all.run(2 * all.latency);
+  CHECK_FALSE(becomes_clean(2min));
+
+  send(update);
+  REQUIRE(becomes_clean(5s));
+  CHECK(server.stored_items("list") == strings{"forged", "milk"});
 }
 
 }  // namespace spaces_test::follower_status_test

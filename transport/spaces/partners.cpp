@@ -227,8 +227,7 @@ void partners::on(server::connection from, relayed body, instant now) {
 
 // Each server has hashed the states at its own time, and both have just had the time for an audit.
 void partners::on(server::connection from, const rested& body, instant now) {
-  if (shares(from, body.space))
-    with_.table.compare(body.space, from, fingerprint{body.with.vector}, false, now);
+  if (shares(from, body.space)) with_.table.on_rested(body.space, from, body.with.vector, now);
 }
 
 void partners::drop(server::connection which, instant now) {

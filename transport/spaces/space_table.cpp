@@ -210,6 +210,18 @@ void space_table::compare(const std::string& name, server::connection partner,
   advance(of, now);
 }
 
+void space_table::on_rested(const std::string& name, server::connection partner, std::uint64_t vector,
+                            instant now) {
+  entry& of = entry_for(name);
+  // The engine may have caught up with an earlier engine of this partner, which would end the difference.
+  if (of.is == phase::awake && of.live()->engine().versions().hash() != vector &&
+      !queue_of(partner).contains(name)) {
+    of.remove({partner}, now);
+    meet(of, partner, now);
+  }
+  compare(name, partner, fingerprint{vector}, false, now);
+}
+
 bool space_table::has_copied_pinned(server::connection partner) const {
   const loaded_space& live = *pinned_->live();
   return live.engine().has_caught_up_with(link{partner}.endpoint()) && live.is_settled();

@@ -89,6 +89,8 @@ class space_table {
   /// `differences::add`.
   void compare(const std::string& name, server::connection partner, const std::optional<fingerprint>& theirs,
                bool must_wake, instant now);
+  /// The same for the message `rested`, with the hash of the partner's version vector.
+  void on_rested(const std::string& name, server::connection partner, std::uint64_t vector, instant now);
   /// The number of spaces that have to copy what a partner has reported.
   std::size_t copying() const { return copying_; }
   /// How many have finished that so far, or have met a partner in their turn.
