@@ -79,4 +79,16 @@ TEST_CASE_METHOD(scripted_partner,
   CHECK(server.stored_items("list") == strings{"forged", "milk"});
 }
 
+TEST_CASE_METHOD(scripted_partner, "a space does not sleep while it lacks updates that a partner has shown") {
+  send(gossip::full_vector{.wishes = static_cast<std::uint8_t>(gossip::wish::request),
+                           .entries = {{update.runs.at(0).origin, 1}}});
+  all.run(2 * all.latency);
+  CHECK_FALSE(becomes_clean(2min));
+
+  send(update);
+  REQUIRE(becomes_clean(5s));
+  CHECK(server.stored_items("list") == strings{"forged", "milk"});
+  sleep();
+}
+
 }  // namespace spaces_test::follower_status_test

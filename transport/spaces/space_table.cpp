@@ -369,7 +369,7 @@ void space_table::serve(entry& of, instant now) {
       stopping_ ? now
                 : of.used_at() + (of.brief ? std::min(brief_time, with_.options.limits.sleep_after)
                                            : with_.options.limits.sleep_after);
-  if (sleeps <= now && live.is_settled() && !of.copies) return unload(of, true);
+  if (sleeps <= now && live.is_settled() && !of.differs) return unload(of, true);
   schedule(of, std::max(now, std::min(of.next(), std::max(sleeps, now + settle_pause))));
 }
 
