@@ -201,4 +201,22 @@ TEST_CASE_METHOD(one_server, "a server reports that it has finished no copy for 
   CHECK(problems().empty());
 }
 
+TEST_CASE_METHOD(one_server, "the spaces that wait for a slow partner hold up the list of no other partner") {
+  server_machine& slow = all.add_server();
+  server_machine& near = all.add_server();
+  all.add_device({"ann", "list/0"}, {slow.name}).add(item(0, 23'000));
+  all.add_device({"bob", "fresh"}, {near.name}).add("milk");
+  all.run(2min);
+  for (std::size_t i = 1; i < 400; ++i) {
+    const std::string name = fmt::format("list/{}", i);
+    (slow.disk.all[name] = slow.disk.all.at("list/0")).about.name = name;
+  }
+  slow.byte_time = duration(1s) / 8000;
+  server.follow(slow);
+  REQUIRE(all.run(1min, [&] { return stats().comparing > 300; }));
+  near.follow(server);
+  all.run(10s);
+  CHECK(server.stored_items("fresh") == strings{"milk"});
+}
+
 }  // namespace spaces_test::slow_links_test

@@ -23,9 +23,9 @@ std::string copy_queue::take() {
   return space;
 }
 
-void copy_queue::on_pulse(const std::function<bool(const std::string&)>& still_copies, instant now) {
+void copy_queue::on_pulse(const std::set<std::string>& copying, instant now) {
   constexpr duration load_time = std::chrono::milliseconds(50);
-  std::erase_if(running_, std::not_fn(still_copies));
+  std::erase_if(running_, [&](const std::string& space) { return !copying.contains(space); });
   if (awaited_ == 0 || --awaited_ != 0) return;
   fastest_ = std::min(fastest_, now - probed_at_);
   const duration delay = now - probed_at_ - fastest_;

@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <list>
 #include <map>
 #include <set>
@@ -47,8 +46,8 @@ class copy_queue {
   instant probe_at() const { return empty() || turns_ != 0 || awaited_ != 0 ? instant::max() : probe_at_; }
   /// Notes that probe, which is the last of so many `unanswered` ones.
   void on_probe(std::uint64_t unanswered, instant now) { awaited_ = unanswered, probed_at_ = now; }
-  /// `still_copies` says of a space that has had its turn whether it still lacks data of this partner.
-  void on_pulse(const std::function<bool(const std::string&)>& still_copies, instant now);
+  /// `copying` has the spaces that still lack data of this partner.
+  void on_pulse(const std::set<std::string>& copying, instant now);
 
  private:
   std::list<std::string> queue_;  // at most one name for each entry of the `space_table`

@@ -116,7 +116,7 @@ void partners::on(server::connection from, const list& body, instant) {
 
 // A new follower admits clients to the spaces of a page, so it needs the revocations first.
 bool partners::may_request(server::connection which, const partner& at) const {
-  if (!at.next_page || with_.table.copying() >= most_compared) return false;
+  if (!at.next_page || with_.table.copying_from(which).size() >= most_compared) return false;
   return !with_.stats.copying ||
          (at.filter ? at.filter->has_delivered() : with_.table.has_copied_pinned(which));
 }
@@ -159,8 +159,7 @@ void partners::send_probe(server::connection to, partner& at, instant now) {
 void partners::on(server::connection from, const pulse& body, instant now) {
   if (!has(from)) return;
   all_.at(from).time.on_pulse(body.time, now);
-  const auto still_copies = [&](const std::string& space) { return with_.table.copies_from(from, space); };
-  with_.table.queue_of(from).on_pulse(still_copies, now);
+  with_.table.queue_of(from).on_pulse(with_.table.copying_from(from), now);
 }
 
 std::int64_t partners::clock_lead() const {

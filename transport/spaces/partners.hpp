@@ -38,7 +38,7 @@ class partners {
     const expiry_mark& expiries;
   };
 
-  /// The next page is requested when fewer spaces than this wait to be compared.
+  /// The next page of a partner is requested when fewer spaces than this have to copy from that partner.
   static constexpr std::size_t most_compared = 256;
 
   /// Two new servers that follow each other wait so long for each other's list.

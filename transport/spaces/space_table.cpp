@@ -177,14 +177,9 @@ void space_table::give_turns(instant now) {
   }
 }
 
-bool space_table::copies_from(server::connection partner, const std::string& name) const {
-  const auto found = all_.find(name);
-  return found != all_.end() && found->second->differences.need_copy_from(partner);
-}
-
 bool space_table::unfinished() const {
-  return copying_ != 0 ||
-         std::ranges::any_of(partners_, [](const auto& each) { return !each.second.queue.empty(); });
+  return std::ranges::any_of(
+      partners_, [](const auto& each) { return !each.second.copying.empty() || !each.second.queue.empty(); });
 }
 
 void space_table::remove_partner(server::connection partner, instant now) {
@@ -464,11 +459,12 @@ void space_table::set_memory(entry& of, std::uint64_t memory) {
 }
 
 void space_table::count_differences(entry& of) {
-  const auto count = [](std::size_t& sum, bool& counted, bool counts) {
-    if (std::exchange(counted, counts) != counts) counts ? ++sum : --sum;
-  };
-  count(copying_, of.copies, of.differences.need_copy());
-  count(with_.stats.comparing, of.differs, of.differences.exist());
+  for (auto& [partner, with] : partners_)
+    of.differences.need_copy_from(partner) ? void(with.copying.insert(of.name()))
+                                           : void(with.copying.erase(of.name()));
+  of.copies = of.differences.need_copy();
+  if (std::exchange(of.differs, of.differences.exist()) != of.differences.exist())
+    of.differs ? ++with_.stats.comparing : --with_.stats.comparing;
 }
 
 void space_table::note_copied(const std::string& name) {

@@ -91,12 +91,12 @@ class space_table {
                bool must_wake, instant now);
   /// The same for the message `rested`, with the hash of the partner's version vector.
   void on_rested(const std::string& name, server::connection partner, std::uint64_t vector, instant now);
-  /// The number of spaces that have to copy what a partner has reported.
-  std::size_t copying() const { return copying_; }
-  /// How many have finished that so far, or have met a partner in their turn.
+  /// The names of the spaces that have to copy what this partner has reported.
+  const std::set<std::string>& copying_from(server::connection partner) const {
+    return partners_.at(partner).copying;
+  }
+  /// How many spaces have finished a copy so far, or have met a partner in their turn.
   std::uint64_t copied() const { return copied_; }
-  /// True if the space has to copy what this partner has reported.
-  bool copies_from(server::connection partner, const std::string& name) const;
   /// True if a space has yet to finish a copy, or to meet a partner.
   bool unfinished() const;
   /// True if the pinned space has all that this partner had.
@@ -150,6 +150,7 @@ class space_table {
     std::string prefix;
     bool is_paced = false;
     copy_queue queue{};
+    std::set<std::string> copying{};  // see `copying_from`
   };
   struct by_time {
     bool operator()(const std::pair<instant, entry*>& a, const std::pair<instant, entry*>& b) const {
@@ -192,7 +193,6 @@ class space_table {
   ticket_shelf tickets_;
   entry* pinned_ = nullptr;
   std::function<void(instant)> after_step_;
-  std::size_t copying_ = 0;
   std::uint64_t copied_ = 0;
   bool stopping_ = false;
 };
