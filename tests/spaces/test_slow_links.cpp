@@ -219,4 +219,18 @@ TEST_CASE_METHOD(one_server, "the spaces that wait for a slow partner hold up th
   CHECK(server.stored_items("fresh") == strings{"milk"});
 }
 
+TEST_CASE_METHOD(one_server, "a follower begins one further copy every 10 seconds while none finishes") {
+  for (std::size_t i = 0; i < 60; ++i) all.add_device({"ann", fmt::format("list/{}", i)}).add("milk");
+  all.run(2min);
+  server_machine& second = all.add_server();
+  second.follow(server);
+  REQUIRE(all.run(1min, [&] { return second.core->stats().comparing > 50; }));
+  second.disk_hangs = true;
+  all.run(5s);
+  const auto copies = [&] { return second.core->stats().loads - 1; };  // without the registry
+  CHECK(copies() == 32);
+  all.run(1min);
+  CHECK(copies() == 32 + 6);
+}
+
 }  // namespace spaces_test::slow_links_test
