@@ -133,7 +133,7 @@ TEST_CASE_METHOD(one_server, "the spaces that wait for a slow partner hold up no
 }
 
 TEST_CASE_METHOD(one_server, "a follower copies all spaces although its round trips have grown") {
-  constexpr std::size_t count = 20;
+  constexpr std::size_t count = 60;
   for (std::size_t i = 0; i < count; ++i) all.add_device({"ann", fmt::format("list/{}", i)}).add("milk");
   all.run(2min);
   server_machine& second = all.add_server();
@@ -144,7 +144,7 @@ TEST_CASE_METHOD(one_server, "a follower copies all spaces although its round tr
                                  [](const auto& each) { return each.first.starts_with("list/"); }) == count;
   };
   REQUIRE_FALSE(has_all());
-  CHECK(all.run(count * 90s, has_all));
+  CHECK(all.run(5min, has_all));
 }
 
 TEST_CASE_METHOD(one_server, "a distant follower knows of a write to a space that waits for its turn") {

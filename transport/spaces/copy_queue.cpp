@@ -27,12 +27,15 @@ void copy_queue::on_pulse(const std::set<std::string>& copying, instant now) {
   constexpr duration load_time = std::chrono::milliseconds(50);
   std::erase_if(running_, [&](const std::string& space) { return !copying.contains(space); });
   if (awaited_ == 0 || --awaited_ != 0) return;
+  const bool is_overdue = now >= turn_at_ + std::chrono::minutes(1);
+  // The copies cannot have delayed this pulse, so the link itself may have become slower.
+  if (is_overdue && running_.empty()) fastest_ = duration::max();
   fastest_ = std::min(fastest_, now - probed_at_);
   const duration delay = now - probed_at_ - fastest_;
   if (delay <= prompt) {
     turns_ = std::exchange(group_, std::min(2 * group_, most_running));
   } else {
-    turns_ = delay <= late || now >= turn_at_ + std::chrono::minutes(1) ? 1 : 0;
+    turns_ = delay <= late || is_overdue ? 1 : 0;
     group_ = least;
   }
   const std::size_t room = most_running - std::min(running_.size(), most_running);

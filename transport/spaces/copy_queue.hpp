@@ -24,7 +24,8 @@ class copy_queue {
   /// After each prompt pulse, the size of a group doubles, from this number up to `most_running`.
   static constexpr std::size_t least = 4;
   /// A pulse is prompt if it takes at most the first time longer than the fastest one. Up to the second time,
-  /// one space gets its turn. After a later pulse, that is so once a minute.
+  /// one space gets its turn. After a later pulse, that is so once a minute. If no copy runs by then, that
+  /// pulse counts as the fastest one.
   static constexpr duration prompt = std::chrono::milliseconds(750), late = std::chrono::seconds(3);
 
   /// Busy servers take long to load spaces, but answer probes promptly meanwhile. So while `most_running`
