@@ -116,7 +116,7 @@ void partners::on(server::connection from, const list& body, instant) {
 
 // A new follower admits clients to the spaces of a page, so it needs the revocations first.
 bool partners::may_request(server::connection which, const partner& at) const {
-  if (!at.next_page || with_.table.copying_from(which).size() >= most_compared) return false;
+  if (!at.next_page || with_.comparisons.copying_from(which) >= most_compared) return false;
   return !with_.stats.copying ||
          (at.filter ? at.filter->has_delivered() : with_.table.has_copied_pinned(which));
 }
@@ -148,7 +148,7 @@ void partners::on_heard(server::connection from, instant now) {
 }
 
 instant partners::turn_probe_at(server::connection which) const {
-  return has(which) ? with_.table.queue_of(which).probe_at() : instant::max();
+  return has(which) ? with_.comparisons.queue_of(which).probe_at() : instant::max();
 }
 
 void partners::send_probe(server::connection to, partner& at, instant now) {
@@ -159,7 +159,7 @@ void partners::send_probe(server::connection to, partner& at, instant now) {
 void partners::on(server::connection from, const pulse& body, instant now) {
   if (!has(from)) return;
   all_.at(from).time.on_pulse(body.time, now);
-  with_.table.queue_of(from).on_pulse(with_.table.copying_from(from), now);
+  with_.comparisons.on_pulse(from, now);
 }
 
 std::int64_t partners::clock_lead() const {
@@ -174,7 +174,8 @@ bool partners::has_silent(duration time) const {
 std::size_t partners::unknown() const {
   return static_cast<std::size_t>(std::ranges::count_if(all_, [this](const auto& each) {
     const auto& [which, at] = each;
-    return at.admitted && (!at.listed || at.silence > probe_pause || !with_.table.queue_of(which).empty());
+    return at.admitted &&
+           (!at.listed || at.silence > probe_pause || !with_.comparisons.queue_of(which).empty());
   }));
 }
 
@@ -284,7 +285,7 @@ void partners::tick(instant now) {
     }
     if (turn_probe_at(which) <= now) {
       send_probe(which, each, now);
-      with_.table.queue_of(which).on_probe(each.time.unanswered(), now);
+      with_.comparisons.on_probe(which, each.time.unanswered(), now);
     }
     if (each.time.next() <= now) send_probe(which, each, now);
     each.clock_lead = each.time.lead(with_.options.time(), now);

@@ -29,6 +29,7 @@ class partners {
     post& out;
     server_stats& stats;
     space_table& table;
+    spaces::comparisons& comparisons;
     spaces::registry& registry;
     token_checks& tokens;
     std::mt19937_64& random;

@@ -145,13 +145,14 @@ struct server::parts {
   first_copies copies{options, disk, stats};
   moved_spaces moved{disk};
   expiry_mark expiries{disk};
-  space_table table{{options, disk, around, out, stats, random, copies, moved, expiries}};
+  spaces::comparisons comparisons{{disk, out, stats, copies, moved}};
+  space_table table{{options, disk, around, out, stats, random, copies, moved, expiries, comparisons}};
   spaces::registry registry;
   token_checks tokens{{options, disk, around, registry, outages}};
   spaces::channels channels{
       {options, disk, around, out, stats, table, registry, tokens, copies, outages, moved}};
-  spaces::partners partners{
-      {options, disk, around, out, stats, table, registry, tokens, random, copies, outages, moved, expiries}};
+  spaces::partners partners{{options, disk, around, out, stats, table, comparisons, registry, tokens, random,
+                             copies, outages, moved, expiries}};
   std::map<connection, caller> callers;
   std::set<std::pair<instant, connection>> checks;
   bool stopping = false;
@@ -202,7 +203,7 @@ void server::tick(instant now) {
   parts_->check_callers(now);
   parts_->table.tick(now);
   parts_->partners.tick(now);
-  parts_->outages.on_copies(parts_->table.unfinished(), parts_->table.copied(), now);
+  parts_->outages.on_copies(parts_->comparisons.unfinished(), parts_->comparisons.finished(), now);
   parts_->outages.tick(now);
   parts_->tie_loose_ends(now);
 }

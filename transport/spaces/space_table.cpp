@@ -25,6 +25,7 @@ space_table::entry& space_table::entry_for(const std::string& name) {
 gossip::engine& space_table::pin(const std::string& name, decltype(server_options::make_object) types,
                                  std::function<void(instant)> after_step, instant now) {
   pinned_ = &entry_for(name);
+  pinned_->is_registry = true;
   after_step_ = std::move(after_step);
   server_options own = with_.options;
   own.make_object = std::move(types);
@@ -89,7 +90,7 @@ void space_table::receive(const std::string& name, link from, bytes frame, insta
 
 void space_table::take(entry& of, link from, bytes frame, instant now) {
   if (of.is == phase::awake) {
-    if (from.is_partner()) queue_of(from.connection).remove(of.name());  // the frame makes it a peer
+    if (from.is_partner()) with_.comparisons.on_frame(of, from.connection);
     if (!of.receive(from, frame, now)) unload(of, false);
     return;
   }
@@ -99,11 +100,7 @@ void space_table::take(entry& of, link from, bytes frame, instant now) {
     // A partner makes rounds until the space sleeps there, too. Each would wake the other for ever.
     if (!opened || (told && of.known.rests_with && told->matches(*of.known.rests_with))) return;
     of.wanted = true;
-    // The status has to show the difference even if the space cannot be loaded now.
-    if (told && from.is_partner() && !of.differences.need_copy_from(from.connection)) {
-      of.differences.add(from.connection, told, false);
-      of.turns.insert(from.connection);  // the partner has begun already
-    }
+    if (told && from.is_partner()) with_.comparisons.on_other_digest(of, from.connection, *told);
   }
   if (of.waiting_bytes >= most_waiting) return;
   of.waiting_bytes += frame.size() + sizeof(of.waiting.front());
@@ -113,108 +110,49 @@ void space_table::take(entry& of, link from, bytes frame, instant now) {
 void space_table::take_waiting(entry& of, instant now) {
   of.waiting_bytes = 0;
   for (auto& [from, frame] : std::exchange(of.waiting, {})) {
-    if (from.is_partner() && !partners_.contains(from.connection)) continue;
+    if (from.is_partner() && !with_.comparisons.has(from.connection)) continue;
     take(of, from, std::move(frame), now);
     if (of.is == phase::awake) serve(of, now);  // or the next frame could take this one back
   }
 }
 
-bool space_table::shares(const std::string& prefix, const entry& of) const {
-  return &of == pinned_ ? prefix.empty() : of.name().starts_with(prefix);
-}
-
 void space_table::add_partner(server::connection partner, const std::string& prefix, bool answers_probes,
                               instant now) {
-  partners_[partner] = {prefix, answers_probes};
+  with_.comparisons.add_partner(partner, prefix, answers_probes);
   for (entry* const each : by_use_) {
-    if (!shares(prefix, *each)) continue;
-    each == pinned_ || !answers_probes ? meet(*each, partner, now) : queue_of(partner).add(each->name());
+    if (with_.comparisons.on_new_partner(*each, partner, now)) schedule(*each, now);
   }
 }
 
-void space_table::meet(entry& of, server::connection partner, instant now) {
-  of.admit_partner({partner}, now);
-  schedule(of, now);
-}
-
-// A space that rests waits only for the partners from which it differs.
-void space_table::queue_resting(entry& of) {
-  for (auto& [partner, with] : partners_) {
-    if (!of.differences.need_copy_from(partner)) {
-      with.queue.remove(of.name());
-    } else if (!of.turns.contains(partner)) {
-      with.is_paced ? with.queue.add(of.name()) : void(of.turns.insert(partner));
-    }
-  }
-}
-
-// Until its turn, a space that is awake tells the partner of each change. That one then knows that it lags.
-void space_table::announce(entry& of) {
-  const std::uint64_t vector = of.live()->engine().versions().hash();
-  if (std::exchange(of.announced, vector) == vector) return;
-  for (const auto& [partner, with] : partners_) {
-    if (with.queue.contains(of.name())) with_.out.send({partner}, rested{of.name(), fingerprint{vector}});
+void space_table::remove_partner(server::connection partner, instant now) {
+  if (!with_.comparisons.has(partner)) return;
+  with_.comparisons.remove_partner(partner);
+  for (const auto& [name, each] : all_) {
+    // A space that rests may have waited only for this partner.
+    if (with_.comparisons.on_partner_gone(*each, partner, now) || each->is == phase::resting)
+      schedule(*each, now);
   }
 }
 
 void space_table::announce_again(const std::string& name, instant now) {
   const auto found = all_.find(name);
   if (found == all_.end() || found->second->is != phase::awake) return;
-  found->second->announced = 0;
+  comparisons::announce_again(*found->second);
   schedule(*found->second, now);
-}
-
-void space_table::give_turns(instant now) {
-  for (auto& [partner, with] : partners_) {
-    while (with.queue.is_due()) {
-      entry& of = *all_.at(with.queue.take());
-      if (of.is == phase::awake) {
-        ++copied_, meet(of, partner, now);
-      } else {
-        of.turns.insert(partner), advance(of, now);
-      }
-    }
-  }
-}
-
-bool space_table::unfinished() const {
-  return std::ranges::any_of(
-      partners_, [](const auto& each) { return !each.second.copying.empty() || !each.second.queue.empty(); });
-}
-
-void space_table::remove_partner(server::connection partner, instant now) {
-  if (partners_.erase(partner) == 0) return;
-  for (entry* const each : by_use_) {
-    each->remove({partner}, now);
-    // Two servers that follow each other have two connections, and an engine keeps only the one used last.
-    for (const auto& [other, with] : partners_) {
-      if (shares(with.prefix, *each) && !with.queue.contains(each->name())) meet(*each, other, now);
-    }
-  }
-  for (const auto& [name, each] : all_) {
-    each->differences.remove(partner), count_differences(*each);
-    if (each->is == phase::resting) schedule(*each, now);  // it may have waited only for this partner
-  }
 }
 
 void space_table::compare(const std::string& name, server::connection partner,
                           const std::optional<fingerprint>& theirs, bool must_wake, instant now) {
   entry& of = entry_for(name);
-  of.differences.add(partner, theirs, must_wake);
-  count_differences(of);
+  with_.comparisons.on_reported(of, partner, theirs, must_wake);
   advance(of, now);
 }
 
 void space_table::on_rested(const std::string& name, server::connection partner, std::uint64_t vector,
                             instant now) {
   entry& of = entry_for(name);
-  // The engine may have caught up with an earlier engine of this partner, which would end the difference.
-  if (of.is == phase::awake && of.live()->engine().versions().hash() != vector &&
-      !queue_of(partner).contains(name)) {
-    of.remove({partner}, now);
-    meet(of, partner, now);
-  }
-  compare(name, partner, fingerprint{vector}, false, now);
+  with_.comparisons.on_rested(of, partner, vector, now);
+  advance(of, now);
 }
 
 bool space_table::has_copied_pinned(server::connection partner) const {
@@ -235,12 +173,10 @@ void space_table::advance(entry& of, instant now) {
   if (of.is == phase::closing && with_.disk.confirmed() >= of.last_write) rest(of, now);
   if (of.is != phase::resting) return;
   const auto& own = of.known.rests_with;
-  if (own && of.differences.compare(*own)) note_copied(of.name());
-  count_differences(of);
+  with_.comparisons.check_resting(of, own);
   of.wanted |= !own && of.clients() != 0;  // nobody can tell them that they have everything
-  queue_resting(of);
-  if (!stopping_ && (of.wanted || (of.copies && !of.turns.empty()))) return load(of, now);
-  if (of.clients() == 0 && (stopping_ || !of.copies)) forget(of);
+  if (!stopping_ && (of.wanted || of.may_begin_copy())) return load(of, now);
+  if (of.clients() == 0 && (stopping_ || !of.copies())) forget(of);
 }
 
 void space_table::read(entry& of, std::function<void()> work, std::function<void(entry&, instant)> done) {
@@ -262,7 +198,7 @@ void space_table::read(entry& of, std::function<void()> work, std::function<void
         if (!*failure) return done(*still, now), advance(*still, now);
         with_.host.log(fmt::format("the space '{}' cannot be loaded: {}", still->name(), **failure));
         dismiss(*still, reason::busy, "the server cannot read this space from its disk", now);
-        if (!still->copies) return forget(*still);
+        if (!still->copies()) return forget(*still);
         // The partner does not report the difference again.
         still->is = phase::unknown;
         put_off(*still, now + read_pause);
@@ -286,9 +222,7 @@ void space_table::rest(entry& of, instant now) {
   writing_.erase(of.name());
   if (const auto& content = of.known.rests_with) {
     if (!of.wanted || !tickets_.has(of.name())) of.tell_resting(*content);
-    for (const auto& [partner, with] : partners_) {
-      if (was_awake && shares(with.prefix, of)) with_.out.send({partner}, rested{of.name(), *content});
-    }
+    if (was_awake) with_.comparisons.on_sleep(of, *content);
   }
   take_waiting(of, now);
 }
@@ -297,14 +231,14 @@ void space_table::load(entry& of, instant now) {
   const std::uint64_t needed = loaded_space::memory_for(of.known.bytes);
   if (!make_room(needed, of, now)) {
     if (of.wanted) dismiss(of, reason::busy, "the server has no memory for this space at the moment", now);
-    put_off(of, of.copies ? now + least_idle : instant::max());
-    if (!of.copies && of.clients() == 0) forget(of);
+    if (of.copies()) return put_off(of, now + least_idle);
+    of.clients() == 0 ? forget(of) : put_off(of, instant::max());
     return;
   }
   set_memory(of, needed);
   // Only an audit finds a difference of the states alone, and that takes its time.
-  of.brief = !of.wanted && of.clients() == 0 &&
-             !(of.known.rests_with && of.differences.need_audit(*of.known.rests_with));
+  of.brief =
+      !of.wanted && of.clients() == 0 && !(of.known.rests_with && of.needs_audit(*of.known.rests_with));
   const auto loaded = std::make_shared<std::unique_ptr<loaded_space>>();
   read(
       of,
@@ -331,13 +265,7 @@ void space_table::wake(entry& of, std::unique_ptr<loaded_space> loaded, instant 
   auto spares = tickets_.take(of.name(), engine.versions().hash());
   if (!engine.is_damaged()) engine.add_tickets(std::move(spares));
   of.wake(std::move(loaded), now);
-  // After an outage, clients wake many spaces that a partner lacks, too.
-  const std::set<server::connection> turns = std::exchange(of.turns, {});
-  for (auto& [partner, with] : partners_) {
-    if (!shares(with.prefix, of)) continue;
-    turns.contains(partner) || with.queue.empty() ? of.admit_partner({partner}, now)
-                                                  : with.queue.add(of.name());
-  }
+  with_.comparisons.on_wake(of, now);
   take_waiting(of, now);
 }
 
@@ -347,10 +275,8 @@ void space_table::serve(entry& of, instant now) {
   loaded_space& live = *of.live();
   if (std::exchange(of.accepts_damage, false)) live.engine().accept_damage(now);
   of.serve(now);
-  announce(of);
   note_damage(of.name(), live.engine().is_damaged());
-  if (of.differences.compare(live, with_.disk.confirmed(), !partners_.empty())) note_copied(of.name());
-  count_differences(of);
+  with_.comparisons.check_awake(of);
   if (live.storage().is_writing()) writing_.insert(of.name());
   if (std::exchange(of.ranked_at, of.used_at()) != of.used_at())
     by_use_.splice(by_use_.end(), by_use_, of.rank);
@@ -364,7 +290,7 @@ void space_table::serve(entry& of, instant now) {
       stopping_ ? now
                 : of.used_at() + (of.brief ? std::min(brief_time, with_.options.limits.sleep_after)
                                            : with_.options.limits.sleep_after);
-  if (sleeps <= now && live.is_settled() && !of.differs) return unload(of, true);
+  if (sleeps <= now && live.is_settled() && !of.differs()) return unload(of, true);
   schedule(of, std::max(now, std::min(of.next(), std::max(sleeps, now + settle_pause))));
 }
 
@@ -404,7 +330,7 @@ bool space_table::make_room(std::uint64_t needed, const entry& spared, instant n
   for (auto next = by_use_.begin(); !fits() && next != by_use_.end();) {
     entry& each = **next++;
     // Copies that displace each other would have to begin again and again.
-    if (&each == pinned_ || &each == &spared || (each.copies && !spared.wanted && spared.clients() == 0))
+    if (&each == pinned_ || &each == &spared || (each.copies() && !spared.wanted && spared.clients() == 0))
       continue;
     if (each.used_at() + least_idle > now) break;
     if (each.live()->is_settled()) unload(each, true);
@@ -446,9 +372,7 @@ void space_table::forget(entry& of) {
   assert(of.is != phase::awake && of.clients() == 0);
   schedule(of, instant::max());
   set_memory(of, 0);
-  for (auto& [partner, with] : partners_) with.queue.remove(of.name());
-  of.differences = {};
-  count_differences(of);
+  with_.comparisons.forget(of);
   writing_.erase(of.name());
   if (&of == pinned_) pinned_ = nullptr;
   all_.erase(all_.find(of.name()));
@@ -456,21 +380,6 @@ void space_table::forget(entry& of) {
 
 void space_table::set_memory(entry& of, std::uint64_t memory) {
   with_.stats.memory_bytes += memory - std::exchange(of.memory, memory);
-}
-
-void space_table::count_differences(entry& of) {
-  for (auto& [partner, with] : partners_)
-    of.differences.need_copy_from(partner) ? void(with.copying.insert(of.name()))
-                                           : void(with.copying.erase(of.name()));
-  of.copies = of.differences.need_copy();
-  if (std::exchange(of.differs, of.differences.exist()) != of.differences.exist())
-    of.differs ? ++with_.stats.comparing : --with_.stats.comparing;
-}
-
-void space_table::note_copied(const std::string& name) {
-  ++copied_;
-  with_.copies.on_copied(name);
-  with_.moved.on_copied(name);
 }
 
 void space_table::note_damage(const std::string& name, bool damaged) {
@@ -508,13 +417,16 @@ void space_table::stored(instant now) {
 }
 
 instant space_table::next() const {
-  if (std::ranges::any_of(partners_, [](const auto& each) { return each.second.queue.is_due(); }))
-    return instant{0};
+  if (with_.comparisons.has_turns()) return instant{0};
   return due_.empty() ? instant::max() : due_.begin()->first;
 }
 
 void space_table::tick(instant now) {
-  give_turns(now);
+  while (const auto turn = with_.comparisons.take_turn()) {
+    entry& of = *all_.at(turn->space);
+    with_.comparisons.give_turn(of, turn->partner, now);
+    of.is == phase::awake ? schedule(of, now) : advance(of, now);
+  }
   // A space with much work is due again at once. It then comes after all others that are due.
   std::vector<std::shared_ptr<entry>> due;
   for (auto each = due_.begin(); each != due_.end() && each->first <= now && due.size() < spaces_at_once;

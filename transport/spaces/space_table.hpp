@@ -9,12 +9,10 @@
 #include <set>
 #include <string>
 
-#include "transport/spaces/copy_queue.hpp"
-#include "transport/spaces/differences.hpp"
+#include "transport/spaces/comparisons.hpp"
 #include "transport/spaces/expiry_mark.hpp"
 #include "transport/spaces/first_copies.hpp"
 #include "transport/spaces/moved_spaces.hpp"
-#include "transport/spaces/space.hpp"
 #include "transport/spaces/ticket_shelf.hpp"
 
 namespace hearsay::spaces {
@@ -35,6 +33,7 @@ class space_table {
     first_copies& copies;
     moved_spaces& moved;
     expiry_mark& expiries;
+    spaces::comparisons& comparisons;
   };
   /// A client that the table cannot serve. The caller has to close its channel.
   struct dismissal {
@@ -77,28 +76,17 @@ class space_table {
   /// Takes a frame of a client of this space, or of a partner that shares it.
   void receive(const std::string& name, link from, bytes frame, instant now);
 
-  /// Shares the spaces whose names begin with `prefix`. If the partner `answers_probes`, a space gets it as a
-  /// peer in its turn of the partner's `copy_queue`, or with its first frame.
+  /// See `comparisons::add_partner`.
   void add_partner(server::connection partner, const std::string& prefix, bool answers_probes, instant now);
-  /// That queue, which stays empty for any other partner.
-  copy_queue& queue_of(server::connection partner) { return partners_.at(partner).queue; }
+  void remove_partner(server::connection partner, instant now);
   /// Repeats what a space that is awake has told the partners for which it waits.
   void announce_again(const std::string& name, instant now);
-  void remove_partner(server::connection partner, instant now);
   /// Wakes a space in its turn, unless it has the content that a partner has reported. See
   /// `differences::add`.
   void compare(const std::string& name, server::connection partner, const std::optional<fingerprint>& theirs,
                bool must_wake, instant now);
   /// The same for the message `rested`, with the hash of the partner's version vector.
   void on_rested(const std::string& name, server::connection partner, std::uint64_t vector, instant now);
-  /// The names of the spaces that have to copy what this partner has reported.
-  const std::set<std::string>& copying_from(server::connection partner) const {
-    return partners_.at(partner).copying;
-  }
-  /// How many spaces have finished a copy so far, or have met a partner in their turn.
-  std::uint64_t copied() const { return copied_; }
-  /// True if a space has yet to finish a copy, or to meet a partner.
-  bool unfinished() const;
   /// True if the pinned space has all that this partner had.
   bool has_copied_pinned(server::connection partner) const;
   /// See `server::repair`, and with `accepts`, `server::accept_damage`.
@@ -128,29 +116,19 @@ class space_table {
     awake,
     closing,  // the engine is gone, and the store has to confirm its writes
   };
-  struct entry : space {
-    using space::space;
+  struct entry : shared_space {
+    using shared_space::shared_space;
     phase is = phase::unknown;
-    stored_space known{};                  // while it rests
-    bool exists = false;                   // in the store
-    bool wanted = false;                   // by a frame or a client, so it has to be loaded
-    bool brief = false;                    // see `brief_time`
-    std::set<server::connection> turns{};  // in the queues of these partners, which it has not met yet
+    stored_space known{};  // while it rests
+    bool exists = false;   // in the store
+    bool wanted = false;   // by a frame or a client, so it has to be loaded
+    bool brief = false;    // see `brief_time`
     bool accepts_damage = false;
-    spaces::differences differences{};
-    bool copies = false, differs = false;  // as counted by `count_differences`
     std::vector<std::pair<link, bytes>> waiting{};
     std::size_t waiting_bytes = 0;
     std::uint64_t last_write = 0, memory = 0;
-    std::uint64_t announced = 0;  // the hash of its version vector at the last `announce`
     instant due = instant::max(), ranked_at{0};
     std::list<entry*>::iterator rank{};  // in `by_use_`, while it is awake
-  };
-  struct partner_link {
-    std::string prefix;
-    bool is_paced = false;
-    copy_queue queue{};
-    std::set<std::string> copying{};  // see `copying_from`
   };
   struct by_time {
     bool operator()(const std::pair<instant, entry*>& a, const std::pair<instant, entry*>& b) const {
@@ -166,10 +144,6 @@ class space_table {
   void load(entry& of, instant now);
   void put_off(entry& of, instant next_attempt);
   void wake(entry& of, std::unique_ptr<loaded_space> loaded, instant now);
-  void queue_resting(entry& of);
-  void announce(entry& of);
-  void give_turns(instant now);
-  void meet(entry& of, server::connection partner, instant now);
   void take(entry& of, link from, bytes frame, instant now);
   void take_waiting(entry& of, instant now);
   void serve(entry& of, instant now);
@@ -177,23 +151,18 @@ class space_table {
   bool make_room(std::uint64_t needed, const entry& spared, instant now);
   void dismiss(entry& of, reason cause, const std::string& text, instant now);
   void set_memory(entry& of, std::uint64_t memory);
-  void count_differences(entry& of);
-  void note_copied(const std::string& name);
   void note_damage(const std::string& name, bool damaged);
   void schedule(entry& of, instant due);
   void forget(entry& of);
-  bool shares(const std::string& prefix, const entry& of) const;
 
   const needs with_;
   std::map<std::string, std::shared_ptr<entry>, std::less<>> all_;
   std::set<std::pair<instant, entry*>, by_time> due_;
   std::list<entry*> by_use_;       // those that are awake, the least recently used first
   std::set<std::string> writing_;  // those that wait for a confirmation
-  std::map<server::connection, partner_link> partners_;
   ticket_shelf tickets_;
   entry* pinned_ = nullptr;
   std::function<void(instant)> after_step_;
-  std::uint64_t copied_ = 0;
   bool stopping_ = false;
 };
 
