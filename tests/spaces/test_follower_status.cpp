@@ -91,4 +91,18 @@ TEST_CASE_METHOD(scripted_partner, "a space does not sleep while it lacks update
   sleep();
 }
 
+TEST_CASE_METHOD(one_server,
+                 "a follower finishes with the spaces that go to sleep while their list is read") {
+  constexpr int count = 60;
+  server_machine& second = all.add_server();
+  second.follow(server);
+  for (int i = 0; i < count; ++i)
+    all.add_device({"ann", fmt::format("list/{}", i)}, {server.name}).add("milk"), all.run(200ms);
+  second.stop();
+  REQUIRE(all.run(1min, [&] { return stats().loaded <= count; }));
+  all.work_time = 2s;  // so several spaces go to sleep between the reading of a page and its sending
+  second.start();
+  CHECK(all.run(5min, [&] { return is_clean(second) && second.core->stats().loaded == 1; }));
+}
+
 }  // namespace spaces_test::follower_status_test

@@ -19,6 +19,11 @@ void comparisons::on_pulse(server::connection partner, instant now) {
   at.queue.on_pulse(at.copying, now);
 }
 
+void comparisons::release_reports(server::connection partner) {
+  const auto held = std::exchange(partners_.at(partner).held, std::nullopt);
+  for (const auto& [name, content] : held.value()) report(partner, name, content);
+}
+
 bool comparisons::on_new_partner(shared_space& of, server::connection partner, instant now) {
   partner_state& at = partners_.at(partner);
   if (!at.shares(of)) return false;
@@ -94,14 +99,20 @@ void comparisons::announce(shared_space& of) {
   const std::uint64_t vector = of.live()->engine().versions().hash();
   if (std::exchange(of.announced_, vector) == vector) return;
   for (const auto& [partner, at] : partners_) {
-    if (at.queue.contains(of.name())) with_.out.send({partner}, rested{of.name(), fingerprint{vector}});
+    if (at.queue.contains(of.name())) report(partner, of.name(), fingerprint{vector});
   }
 }
 
 void comparisons::on_sleep(const shared_space& of, const fingerprint& content) {
   for (const auto& [partner, at] : partners_) {
-    if (at.shares(of)) with_.out.send({partner}, rested{of.name(), content});
+    if (at.shares(of)) report(partner, of.name(), content);
   }
+}
+
+void comparisons::report(server::connection partner, const std::string& name, const fingerprint& content) {
+  auto& held = partners_.at(partner).held;
+  if (!held) return with_.out.send({partner}, rested{name, content});
+  (*held)[name] = content;
 }
 
 void comparisons::check_resting(shared_space& of, const std::optional<fingerprint>& content) {

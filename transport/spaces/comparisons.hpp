@@ -74,6 +74,10 @@ class comparisons {
   /// See `copy_queue`.
   void on_probe(server::connection partner, std::uint64_t unanswered, instant now);
   void on_pulse(server::connection partner, instant now);
+  /// Holds the messages `rested` for a partner back while the store reads a page of the list for it. The
+  /// partner believes the last report of a space, and that page may be older.
+  void hold_reports(server::connection partner) { partners_.at(partner).held.emplace(); }
+  void release_reports(server::connection partner);
   /// The number of spaces that have to copy what this partner has reported.
   std::size_t copying_from(server::connection partner) const { return partners_.at(partner).copying.size(); }
   /// @}
@@ -128,7 +132,8 @@ class comparisons {
     std::string prefix;
     bool is_paced = false;  // if not, the queue stays empty
     copy_queue queue{};
-    std::set<std::string> copying{};  // see `copying_from`
+    std::set<std::string> copying{};                           // see `copying_from`
+    std::optional<std::map<std::string, fingerprint>> held{};  // see `hold_reports`
 
     bool shares(const shared_space& of) const {
       return of.is_registry ? prefix.empty() : of.name().starts_with(prefix);
@@ -139,6 +144,7 @@ class comparisons {
   };
 
   void announce(shared_space& of);
+  void report(server::connection partner, const std::string& name, const fingerprint& content);
   void count(shared_space& of);
   void note_copied(const std::string& name);
 

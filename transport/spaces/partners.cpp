@@ -181,6 +181,7 @@ std::size_t partners::unknown() const {
 
 void partners::send_page(server::connection to, partner& at) {
   at.listing = true;
+  with_.comparisons.hold_reports(to);
   const auto page = std::make_shared<std::optional<listed>>();
   with_.host.defer(
       server::host::work_kind::disk,
@@ -196,6 +197,7 @@ void partners::send_page(server::connection to, partner& at) {
         all_.at(to).listing = false;
         if (!*page) return with_.out.stuck.push_back(to);
         with_.out.send({to}, **page);
+        with_.comparisons.release_reports(to);
         // The page comes from the disk, which may have lacked the latest writes.
         for (const stored_space& each : (*page)->page) with_.table.announce_again(each.name, now);
       });
