@@ -260,11 +260,13 @@ TEST_CASE_METHOD(one_server,
   server.core->revoke("bob", all.now), server.serve();  // so that both registries have sent frames
   all.run(10s);
   const bool first_ends = GENERATE(false, true);
-  CAPTURE(first_ends);
+  const bool source_notices = GENERATE(false, true);
+  CAPTURE(first_ends, source_notices);
   (first_ends ? second : server).stop_following();
-  all.cut(all.connections_of(second).at(first_ends ? 0 : 1));
+  const std::uint64_t ended = all.connections_of(second).at(first_ends ? 0 : 1);
+  all.close(ended, second, source_notices ? 0s : 1min), second.on_close(ended);
   all.run(5s);
-  REQUIRE(stats().partners == 1);
+  REQUIRE(stats().partners == (source_notices ? 1 : 2));
 
   const std::uint64_t issued = all.wall();
   server.core->revoke("eve", all.now), server.serve();

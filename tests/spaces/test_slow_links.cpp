@@ -233,4 +233,23 @@ TEST_CASE_METHOD(one_server, "a follower begins one further copy every 10 second
   CHECK(copies() == 32 + 6);
 }
 
+TEST_CASE_METHOD(one_server, "two servers that follow each other send little twice") {
+  constexpr std::size_t count = 100, size = 23'000;
+  for (std::size_t i = 0; i < count; ++i) {
+    device& ann = all.add_device({"ann", fmt::format("list/{}", i)});
+    ann.add(item(0, size));
+    REQUIRE(ann.sync());
+    ann.crash();
+  }
+  all.run(2min);
+  server_machine& second = all.add_server();
+  second.byte_time = duration(1s) / (128 << 10);
+  const std::size_t before = all.sent_bytes;
+  second.follow(server), server.follow(second);
+  all.run(1s);
+  REQUIRE(all.run(2min, [&] { return second.core->stats().comparing == 0; }));
+  CHECK(second.stored_items("list/99").size() == 1);
+  CHECK(all.sent_bytes - before < count * size * 9 / 5);
+}
+
 }  // namespace spaces_test::slow_links_test

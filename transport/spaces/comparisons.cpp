@@ -39,7 +39,7 @@ bool comparisons::on_partner_gone(shared_space& of, server::connection partner, 
   of.remove({partner}, now);
   of.differences_.remove(partner);
   count(of);
-  // Two servers that follow each other have two connections, and an engine keeps only the one used last.
+  // Two servers that follow each other have two connections, and an engine uses only one of them.
   bool has_others = false;
   for (const auto& [other, at] : partners_) {
     if (!at.has_met(of)) continue;

@@ -3,10 +3,13 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cassert>
 
 namespace hearsay::spaces {
 namespace {
+
+constexpr duration return_pause = std::chrono::seconds(3);  // see `identify_partner`
 
 const gossip::peer* peer_at(const gossip::engine& engine, const std::string& endpoint) {
   const auto found = engine.peers().all().find(endpoint);
@@ -57,6 +60,7 @@ void space::admit_partner(link partner, instant now) {
 
 void space::remove(link which, instant now) {
   clients_.erase(which);
+  attachments_.erase(which);
   if (live_) live_->engine().detach(which.endpoint(), now);
 }
 
@@ -78,6 +82,7 @@ void space::wake(std::unique_ptr<loaded_space> loaded, instant now) {
   live_ = std::move(loaded);
   used_at_ = now;
   moved_ = 0;
+  attachments_.clear();
   for (auto& [at, each] : clients_) attach(at, each, now);
 }
 
@@ -104,18 +109,33 @@ bool space::identify(link at, client& which, replica_id id, instant now) {
   return true;
 }
 
+// Two servers that follow each other have two connections, and the engine has the partner at one of them. It
+// has to follow the partner's frames, since only the partner may know that a connection has ended. But each
+// change makes the engine forget the round trip, and repeat its requests. So it does not change back at once.
+void space::identify_partner(link at, replica_id id, instant now) {
+  gossip::engine& engine = live_->engine();
+  const gossip::peer* const known = peer_at(engine, at.endpoint());
+  if (known != nullptr && known->id == id) return;
+  const auto is_it = [id](const auto& each) {
+    return each.second.id == id && each.second.attached == gossip::role::server;
+  };
+  attachment& last = attachments_[at];
+  if (known == nullptr && last.id == id && now < last.time + return_pause &&
+      std::ranges::any_of(engine.peers().all(), is_it))
+    return;
+  last = {id, now};
+  for (auto& each : clients_) {
+    if (each.second.id == id) each.second.id = {};
+  }
+  engine.attach(at.endpoint(), id, gossip::role::server, now);
+}
+
 bool space::receive(link from, std::span<const std::byte> frame, instant now) {
   const auto opened = open_frame(frame);
   if (!opened) return true;
   gossip::engine& engine = live_->engine();
   if (from.is_partner()) {
-    const gossip::peer* const known = peer_at(engine, from.endpoint());
-    if (known == nullptr || known->id != opened->sender) {
-      for (auto& each : clients_) {
-        if (each.second.id == opened->sender) each.second.id = {};
-      }
-      engine.attach(from.endpoint(), opened->sender, gossip::role::server, now);
-    }
+    identify_partner(from, opened->sender, now);
     return step(
         from, [&] { engine.receive(frame, now); }, now);
   }

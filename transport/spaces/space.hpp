@@ -71,16 +71,22 @@ class space {
     replica_id id{};  // that of its last frame
     enum class room : std::uint8_t { enough, lacking, overdrawn } has = room::enough;
   };
+  struct attachment {
+    replica_id id{};
+    instant time{0};
+  };
 
   void attach(link at, client& which, instant now);
   void end_refusal(link at, client& which, instant now);
   bool identify(link at, client& which, replica_id id, instant now);
+  void identify_partner(link at, replica_id id, instant now);
   bool step(std::optional<link> source, const std::function<void()>& work, instant now);
   void report_events();
 
   const needs with_;
   const std::string name_;
   std::map<link, client> clients_;
+  std::map<link, attachment> attachments_;  // the last one of each partner to this engine
   std::unique_ptr<loaded_space> live_;
   instant used_at_{0};
   std::uint64_t moved_ = 0;     // the traffic of the engine at that time
