@@ -20,6 +20,26 @@ TEST_CASE("sync does not count a node that has ended the entries, until its cloc
   CHECK(all.count_at(2) == 2);
 }
 
+TEST_CASE("a leaf learns the time, so that its peers get the dots of entries that ended before they came") {
+  members all(3, {.log_bytes = 1});
+  const std::size_t leaf = all.size();
+  all.add(all.options), all.crash(leaf), all.set_behind_nat(leaf), all.restart(leaf, all.options);
+  all.run_for(1min);
+  for (std::size_t i = 0; i < all.size(); ++i) all[i].open<sessions>("sessions", all.now());
+  all.cut({leaf});
+  for (int user = 0; user < 3; ++user, all.run_for(2s)) {
+    const auto change = [user](sessions& each, hearsay::replica& me) {
+      each.update(me, user, [&](auto& one) { one.set(me, user, me.time().after(user == 1 ? 1s : 1h)); });
+    };
+    all[leaf].update(all[leaf].open<sessions>("sessions", all.now()), change, all.now());
+  }
+  all.heal(), all.run_for(5min);
+  const std::uint64_t unequal = all.totals().unequal_states;
+  all.run_for(5min);
+  CHECK(all.totals().unequal_states == unequal);
+  CHECK(all.equal());
+}
+
 TEST_CASE("a member hands its data only to one that has not ended entries too early") {
   const std::size_t count = GENERATE(2U, 3U);
   site all(count);

@@ -142,8 +142,8 @@ struct engine_parts {
   fold_policy policy{{options, identity, ledger.versions, ledger.objects, ledger.folds, ledger.written, peers,
                       folds, group}};
   gossip::housekeeping housekeeping{{options, stats, identity, ledger.versions, ledger.objects, ledger.own,
-                                     ledger.retention, ledger.durability, peers, seeds, contacts, comparison,
-                                     folds, joining, holders, group, delivery, policy},
+                                     ledger.retention, ledger.durability, peers, out, seeds, contacts,
+                                     comparison, folds, joining, holders, group, delivery, policy},
                                     [this](replica_id who) { return forgotten(who); }};
   gossip::dispatcher dispatcher{{options,    stats,      events,      identity,  ledger.origins, peers,
                                  out,        fragments,  seeds,       presences, contacts,       answers,

@@ -61,7 +61,20 @@ void housekeeping::sweep(instant now) {
     };
     with_.retention.end_gaps(is_gone, with_.options.members->forget_after / 4 * 3, now);
   }
-  with_.retention.sweep_all(confirmed_time(now), now);
+  const std::uint64_t time = confirmed_time(now);
+  with_.retention.sweep_all(time, now);
+  if (time == 0 && with_.holders.expired_until() != 0) ask_for_clocks();
+}
+
+// Clocks travel in audits, and nobody audits a leaf. It would hide its ended entries from comparisons for
+// ever, so a peer that lacks their dots would compare again after each audit.
+void housekeeping::ask_for_clocks() {
+  std::size_t left = 8;
+  for (const auto& [endpoint, each] : with_.peers.all()) {
+    if (!with_.peers.is_machine(each)) continue;
+    with_.out.ask_status(endpoint, with_.identity.wall());
+    if (--left == 0) return;
+  }
 }
 
 // If jobs could confirm the time, one machine with a fast clock would end the entries of the whole cluster.

@@ -20,6 +20,7 @@
 #include "transport/gossip/ledger/own_batches.hpp"
 #include "transport/gossip/ledger/retention.hpp"
 #include "transport/gossip/peers/contacts.hpp"
+#include "transport/gossip/peers/outbox.hpp"
 #include "transport/gossip/peers/seed_list.hpp"
 
 namespace hearsay::gossip {
@@ -40,6 +41,7 @@ class housekeeping {
     gossip::retention& retention;
     gossip::durability& durability;
     peer_table& peers;
+    outbox& out;
     const seed_list& seeds;
     const gossip::contacts& contacts;
     const gossip::comparison& comparison;
@@ -65,6 +67,7 @@ class housekeeping {
   bool expects_peers() const;
   bool expects_machines() const;
   std::uint64_t confirmed_time(instant now) const;
+  void ask_for_clocks();
   duration look_pause() const;
   void sweep(instant now);
 
