@@ -153,7 +153,7 @@ node_options without_shared_dir(node_options options) {
   refuse(static_cast<bool>(options.server), "server", phrase::option("server"),
          "give each process a data_dir of its own");
   refuse(options.keep_writer, "keep_writer", phrase::option("keep_writer"),
-         "each process has an id of its own");
+         "keep one process running, which passes the writer ids on");
   refuse(options.key.has_value(), "key", "the key of a single node", use_secret);
   refuse(options.allow_insecure_network, "allow_insecure_network", phrase::option("allow_insecure_network"),
          use_secret);
