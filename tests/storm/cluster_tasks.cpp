@@ -2,6 +2,7 @@
 //
 // The tasks of the operator of a cluster, of which a storm draws some.
 #include "tests/storm/cluster.hpp"
+#include "transport/gossip/ledger/records.hpp"
 
 namespace storm {
 
@@ -207,6 +208,27 @@ void cluster::run_pool_in_outage() {
   settle();
 }
 
+// The other machines have everything, so the judge gets no excuse. They are down at first.
+void cluster::damage_disk() {
+  settle();
+  process& at = any_lasting();
+  for (process& each : processes) kill(each);
+  hearsay::sim::disk& disk = network.disk_of(at.number);
+  const auto has_mark = [&] {
+    return disk.records().contains(gossip::records::key(gossip::records::kind::damage));
+  };
+  note(at.name, "has a damaged record");
+  disk.damage(
+      std::next(disk.records().begin(), static_cast<std::ptrdiff_t>(draw.below(disk.records().size())))
+          ->first);
+  start(at);
+  run(10s + draw.up_to(2min));
+  require(has_mark(), "a node forgets its damage without a peer");
+  if (draw.one_in(2)) kill(at);
+  settle();
+  require(within(1min, [&] { return !has_mark(); }), "a node reports damage that its peers have mended");
+}
+
 void cluster::operate(const std::function<void()>& meanwhile) {
   if (store_objects_ < options_.max_objects) flood(processes.front());
   if (destroys && (!export_ || draw.one_in(2))) export_ = whole_export_from(processes.front());
@@ -223,6 +245,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (destroys && has_three_disks() && draw.one_in(4)) restore_after_fast_drop();
   if (destroys && has_three_disks() && draw.one_in(4)) write_beside_new_member();
   if (has_three_disks() && draw.one_in(4)) run_pool_in_outage();
+  if (has_three_disks() && draw.one_in(2)) damage_disk();
   process& one = any_lasting();
   switch (draw.below(destroys ? 8 : 3)) {
     case 0:
