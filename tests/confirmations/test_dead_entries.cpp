@@ -279,6 +279,22 @@ TEST_CASE("another member takes the place of a judge that is lost") {
   CHECK(all.read(1, map) == live);
 }
 
+TEST_CASE("a job that has not opened the map is no judge while a member with a disk answers") {
+  absence all(true);
+  const std::size_t job = all.size();
+  all.heal(), all.add(all.options), all.restart_without_disk(job, all.options);
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[job].caught_up(); }));
+  all.run_for(10s);
+  all.set(job, 1, {.bytes_per_second = 20'000});
+  all.cut(0, 1), all.cut(1, 0);
+  all.restart_away(GENERATE(false, true));
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[1].copies_from() == all[job].self().id(); }));
+  all.heal(), all[1].add_peer(members::name(0), all.now());
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[1].caught_up(); }));
+  REQUIRE(all.sync(0, 3, 2min));
+  CHECK(all.on_disk() == live);
+}
+
 TEST_CASE("waits go on while the judge fetches an unopened map over a slow link") {
   absence all(false, 2, 600);
   all.set({.latency_min = 20ms, .latency_max = 20ms, .bytes_per_second = 100'000});

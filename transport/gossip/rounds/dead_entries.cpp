@@ -13,7 +13,23 @@ const peer* dead_entries::judge(instant now) const {
   const peer* const found = who == replica_id{} ? nullptr : with_.peers.find(who);
   // A process of this folder may have passed on the data of the cluster, but has the dead entries, too.
   if (found == nullptr || (!wait_.chosen && is_own_process(*found))) return nullptr;
-  return with_.standings.is_silent(*found, now) ? nullptr : found;
+  return with_.standings.is_silent(*found, now) || is_outranked(*found, now) ? nullptr : found;
+}
+
+const peer* dead_entries::peer_with_disk(instant now) const {
+  return with_.peers.latest([&](const peer& each) {
+    if (with_.standings.is_silent(each, now)) return false;
+    if (each.attached) return each.attached == role::server;
+    if (each.takes_pushes) return false;  // the copy for an export has a disk, but only this node's data
+    const std::optional<standing> said = with_.standings.of(each);
+    return said && said->has_disk && said->has_data();
+  });
+}
+
+// A job may not have opened the objects, and would find nothing.
+bool dead_entries::is_outranked(const peer& who, instant now) const {
+  const std::optional<standing> said = with_.standings.of(who);
+  return !who.attached && said && said->told && !said->has_disk && peer_with_disk(now) != nullptr;
 }
 
 replica_id dead_entries::silent_judge(instant now) const {
@@ -21,22 +37,15 @@ replica_id dead_entries::silent_judge(instant now) const {
 }
 
 bool dead_entries::wait_for(const peer& source, instant now) {
-  if (with_.durability.may_have_dead_entries()) wait_.chosen = source.id;
+  if (!with_.durability.may_have_dead_entries()) return false;
+  is_outranked(source, now) ? replace_judge(now) : void(wait_.chosen = source.id);
   tick(now);
   return with_.durability.may_have_dead_entries();
 }
 
 void dead_entries::replace_judge(instant now) {
   if (!with_.durability.may_have_dead_entries() || has_judge(now)) return;
-  const peer* const found = with_.peers.latest([&](const peer& each) {
-    if (with_.standings.is_silent(each, now)) return false;
-    if (each.attached) return each.attached == role::server;
-    if (each.takes_pushes) return false;  // the copy for an export has a disk, but only this node's data
-    // A job may not have opened the objects, and would find nothing.
-    const std::optional<standing> said = with_.standings.of(each);
-    return said && said->has_disk && said->has_data();
-  });
-  if (found != nullptr) wait_for(*found, now);
+  if (const peer* const found = peer_with_disk(now)) wait_for(*found, now);
 }
 
 // A process without a disk does not say on which machine it runs. One that is no peer asks through its hub.
@@ -87,7 +96,7 @@ void dead_entries::on_fetch(const peer& from, instant now) {
 
 // Version 0.4 takes the request for a compaction of no objects, so its answer has no batches.
 void dead_entries::on_offer(const peer& from, const offer& body) {
-  if (!body.answer || wait_.requests == 0) return;
+  if (!body.answer || wait_.requests == 0 || is_outranked(from, from.last_heard)) return;
   if (body.number == number()) wait_.tombstones.emplace(body.vector);
   const bool is_busy = body.number == 0 && from.id == asked_;
   if (is_busy && wait_.delays < most_delays) wait_.requests = 1, ++wait_.delays, ++steps_;

@@ -16,6 +16,7 @@ namespace hearsay::gossip {
 /// A node that was away for hours can hold entries whose tombstones are gone everywhere. Only a peer that
 /// sees such an entry can tell, and erases it again. This class asks one peer for that, the *judge*, and
 /// waits for the result. Unless another one is chosen, that is the peer whose receipts this node has lacked.
+/// A peer without a disk is the judge only while none with a disk answers.
 ///
 /// > Until the result is on the disk, this node is no copy for the machine of the judge, which could
 /// > otherwise be switched off.
@@ -74,6 +75,8 @@ class dead_entries {
   };
 
   const peer* judge(instant now) const;
+  const peer* peer_with_disk(instant now) const;
+  bool is_outranked(const peer& who, instant now) const;
   bool may_be_beside_judge(replica_id asker) const;
   // It differs from that of an earlier wait or process, whose answer may still arrive.
   std::uint32_t number() const {
