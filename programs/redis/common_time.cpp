@@ -42,11 +42,13 @@ void common_time::read_clocks(const hearsay::node& node, hearsay::wall_clock& fo
   const hearsay::node_status status = node.status();
   // The status has differences from the node's clock, which mean nothing if that has just moved.
   if (std::abs(beyond_steady_clock(followed.now()) - own) > clock_tolerance) return;
+  // A jump that lasts is probably a correction, which the servers that are down have missed.
+  const bool has_jumped = std::abs(std::exchange(followed_, own) - own) > clock_tolerance;
   std::map<std::string, std::int64_t> found;
   for (const hearsay::gossip::member_status& each : status.members) {
     if (each.state == "alive" && each.clock_offset) {
       found[each.name] = own + *each.clock_offset / 1ms;
-    } else if (const auto earlier = others_.find(each.name); earlier != others_.end()) {
+    } else if (const auto earlier = others_.find(each.name); earlier != others_.end() && !has_jumped) {
       found.insert(*earlier);
     }
   }

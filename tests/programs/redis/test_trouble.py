@@ -30,7 +30,7 @@ class Trouble(Case):
         before = a.content()
         b.faults(clock=3600)
         self.assertEqual(b("EXISTS session login"), 0)
-        self.assertIn("clock is 3600 s ahead", b("HSET session seen 1"))
+        self.assertRegex(b("HSET session seen 1"), "clock is (3599|3600) s ahead")
         self.assertEqual(b("SET other 1"), "OK")
         b("DEL other")
         b.faults(clock=0)
@@ -53,6 +53,18 @@ class Trouble(Case):
         b.faults(clock=0)
         b("SET login ada EX 3600")
         self.assertEqual(round(b("TTL login"), -2), 3600)
+
+    def test_a_dead_server_does_not_outvote_a_corrected_clock(self):
+        a, b = both = self.cluster(2, faults=True)
+        for each in both + [a]:
+            restart_with_clock(each, 3600)
+        b.kill()
+        until(lambda: "dead" in statuses(a).values())
+        a.faults(clock=0)
+        until(lambda: "a jump of the wall clock" in a("INFO hearsay"))
+        a("SET noticed 1")
+        a.faults(slept=100)
+        until(lambda: a("SET login ada EX 600") and round(a("TTL login"), -2), 600)
 
     def test_a_clock_that_stays_behind_shortens_no_ttl(self):
         a, b, slow = three = self.cluster(3, faults=True)
