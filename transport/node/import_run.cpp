@@ -102,12 +102,12 @@ bool has_unknown_era(runner& here, const backup_objects& found, bool restores) {
 // An import keeps the eras of its backup only if the node knows that they erase nothing.
 void learn_about_cluster(runner& here) {
   constexpr gossip::duration quiet = std::chrono::seconds(3);
-  if (!here.online()) return;
   bool known = false;
   here.run(
       [&](const gossip::engine& engine) { known = engine.knows_members() && engine.peers().known() == 0; });
-  if (!known) here.catch_up(quiet, std::chrono::minutes(1));
+  if (!known && here.online()) here.catch_up(quiet, std::chrono::minutes(1));
   here.run([](gossip::engine& engine) { engine.begin_survey(steady_now()); });
+  if (!here.online()) return;  // the open questions keep the eras out
   here.mail().wait_for(quiet, [&] {
     here.run([&](const gossip::engine& engine) { known = !engine.awaits_survey(); });
     return known;

@@ -241,3 +241,21 @@ def test_the_status_of_a_follower_says_why_its_token_is_refused(site):
     until(lambda: "revoked" in " ".join(second.status()["problems"]))
     site.file("admin.jwt", site.token("third", "*", "admin"))
     until(lambda: second.status()["problems"], [])
+
+
+@pytest.mark.parametrize("call", ["import_from", "restore_from"])
+def test_a_backup_drops_nothing_in_a_space_whose_client_is_offline(site, call):
+    server = site.server()
+    node = site.client(server, data_dir=site.folder / "ann")
+    assert node.catch_up(PATIENCE)
+    node.online = False
+    write(site, server, "list/1", milk="2")
+    with hearsay.Node(data_dir=site.folder / "other") as other:
+        other.map("m")["old"] = "1"
+        other.erase("m")
+        other.map("kept")["old"] = "1"
+        other.export_to(site.folder / "backup")
+    getattr(node, call)(site.folder / "backup")
+    node.online = True
+    node.sync(2, PATIENCE)
+    assert list(server.value("list/1", "m")) == ["milk"]
