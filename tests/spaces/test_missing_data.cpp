@@ -199,6 +199,20 @@ TEST_CASE_METHOD(with_list, "a partner repairs a damaged space, or else takes it
   CHECK(bob.items() == strings{"milk"});
 }
 
+TEST_CASE_METHOD(with_list, "a partner that was away does not end the damage") {
+  server_machine& second = add_follower();
+  REQUIRE(all.run(10s, [&] { return second.core->stats().ready; }));
+  second.stop();
+  ann.start(), ann.add("tea");
+  REQUIRE(ann.sync());
+  all.run(1s), ann.crash(), sleep();
+  damage();
+  second.start();
+  device& bob = all.add_device({"bob"}, {server.name});
+  CHECK_FALSE(catches_up(bob, 1min));
+  CHECK(server.core->stats().damaged.size() == 1);
+}
+
 TEST_CASE_METHOD(with_list, "the status names a limited number of damaged spaces") {
   damage();
   for (int i = 0; i < 110; ++i) {
