@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <iterator>
 
+#include "transport/sqlite/write_ahead_log.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay::transport {
@@ -29,6 +30,13 @@ std::string checked_path(const std::string& folder) {
     throw std::runtime_error(
         fmt::format("a restore into {} has not finished. Run it again, or remove {} to start empty", folder,
                     space_file::draft_for(path)));
+  // SQLite would drop the transactions behind the damage, and overwrite them.
+  if (write_ahead_log::damaged(path))
+    throw std::runtime_error(
+        fmt::format("{0} is missing, or {0}-wal is damaged, so the server would lack confirmed updates. Move "
+                    "both away, and "
+                    "restore a backup or follow a partner. `backup` copies what is left",
+                    path));
   return path;
 }
 

@@ -8,6 +8,7 @@
 #include <memory>
 #include <mutex>
 #include <thread>
+#include <type_traits>
 #include <vector>
 
 #include "transport/server/space_file.hpp"
@@ -29,14 +30,14 @@ class disk_store final : public spaces::store {
   ~disk_store() override;
 
   std::optional<spaces::stored_space> find(const std::string& space) override {
-    return reader()->find(space);
+    return read([&](space_file& file) { return file.find(space); });
   }
   std::vector<spaces::stored_space> list(const std::string& prefix, const std::string& after,
                                          std::size_t most) override {
-    return reader()->list(prefix, after, most);
+    return read([&](space_file& file) { return file.list(prefix, after, most); });
   }
   void load(const std::string& space, const gossip::storage::reader& take) override {
-    reader()->load(space, take);
+    read([&](space_file& file) { file.load(space, take); });
   }
   std::uint64_t write(spaces::space_write change) override;
   void hurry() override;
@@ -49,10 +50,19 @@ class disk_store final : public spaces::store {
   const std::string& path() const { return path_; }
   /// True for good once the file was removed or replaced. Nothing is confirmed from then on.
   bool is_gone() const { return gone_; }
+  /// True for good once a read has met a damaged page.
+  bool is_damaged() const { return damaged_; }
 
  private:
   using clock = std::chrono::steady_clock;
 
+  template <class Reading>
+  std::invoke_result_t<Reading, space_file&> read(const Reading& how) try {
+    return how(*reader());
+  } catch (const sqlite_error& error) {
+    if (error.damage()) damaged_ = true;
+    throw;
+  }
   void run();
   std::string commit(std::span<const spaces::space_write> changes);
 
@@ -63,7 +73,7 @@ class disk_store final : public spaces::store {
   bool log_has_keys_ = true;  // of deleted spaces, perhaps from before a crash
   std::atomic<std::uint64_t> confirmed_ = 0;
   std::atomic<std::size_t> waiting_bytes_ = 0;
-  std::atomic<bool> gone_ = false;
+  std::atomic<bool> gone_ = false, damaged_ = false;
 
   mutable std::mutex mutex_;  // guards everything below
   std::vector<std::unique_ptr<space_file>> readers_;

@@ -12,6 +12,7 @@
 
 #include <hearsay/wire.hpp>
 
+#include "transport/sqlite/write_ahead_log.hpp"
 #include "transport/system/file.hpp"
 
 namespace hearsay::transport {
@@ -306,6 +307,7 @@ bool space_file::is_gone() const {
 
 // A damaged page can hide rows without any error, and a copy of the other rows would look whole.
 bool space_file::is_intact(const std::string& path) try {
+  if (write_ahead_log::damaged(path)) return false;
   const sqlite_connection db = open_database(std::filesystem::absolute(path), SQLITE_OPEN_READONLY);
   sqlite3_busy_timeout(db.get(), reader_patience_ms);
   return number(db.get(), "SELECT integrity_check = 'ok' FROM pragma_integrity_check") != 0;

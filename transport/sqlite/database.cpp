@@ -12,6 +12,7 @@
 #include <system_error>
 #include <utility>
 
+#include "transport/sqlite/write_ahead_log.hpp"
 #include "transport/system/system.hpp"
 
 namespace hearsay::transport {
@@ -235,6 +236,7 @@ void database::begin_anew() {
 // Opens the file. If that fails, it leaves no new one behind.
 void database::open() {
   const bool fresh = !fs::exists(path_) || fs::file_size(path_) == 0;
+  if (fresh && write_ahead_log::damaged(path_)) throw sqlite_error(nullptr, SQLITE_CORRUPT);
   if (::access(fresh ? folder_.path().c_str() : path_.c_str(), R_OK | W_OK) != 0)
     throw std::runtime_error(fmt::format("cannot write {}: {}. It has to belong to the user of this process",
                                          fresh ? folder_.path() : path_,

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <filesystem>
 #include <fstream>
 #include <span>
+#include <system_error>
 
 namespace hearsay::transport {
 namespace {
@@ -42,7 +44,9 @@ write_ahead_log::write_ahead_log(const std::string& database) {
   bool big = (word_at(header, 0) & 1) != 0;
   // The checksum of the previous frame, as it is stored and as it should be. Either may be damaged.
   word_pair stored = pair_at(header, 24), computed = add_to_checksum({}, log_bytes(header).first(24), big);
-  if (stored != computed) {
+  std::optional<word_pair> salt = pair_at(header, 16);
+  if (stored != computed || word_at(header, 0) == 0) {  // zeros have the checksum 0
+    salt.reset();
     first_refused_ = 0;
     big = std::endian::native == std::endian::big;
   } else if (word_at(header, 8) != page_size) {
@@ -58,7 +62,11 @@ write_ahead_log::write_ahead_log(const std::string& database) {
       return add_to_checksum(add_to_checksum(from, log_bytes(now).first(8), big), page, big);
     };
     const word_pair found = pair_at(now, 16), expected = checksum(stored);
-    const bool salted = pair_at(now, 8) == pair_at(header, 16);
+    // Without a header, the first frame that can be verified says which frames belong to this log.
+    if (!salt && word_at(now, 0) != 0 && (found == expected || found == checksum(computed)))
+      salt = pair_at(now, 8);
+    const bool salted = pair_at(now, 8) == salt;
+    continues |= salted && frames_.empty();
     const bool intact = continues && (found == expected || found == checksum(computed));
     if (!first_refused_ && !(salted && found == expected)) first_refused_ = at;
     // A transaction begins only after the one before it is on the disk. SQLite may repeat a commit as
@@ -77,6 +85,10 @@ write_ahead_log::write_ahead_log(const std::string& database) {
 bool write_ahead_log::damaged(const std::string& database) {
   // A log that another process is writing can look damaged, but not twice at the same place.
   const write_ahead_log first(database);
+  // SQLite writes the first page before it makes a log. It would take this database for a new one.
+  if (std::error_code missing;
+      !first.frames_.empty() && (std::filesystem::file_size(database, missing) == 0 || missing))
+    return true;
   return first.confirmed_behind_ && write_ahead_log(database).first_refused_ == first.first_refused_;
 }
 

@@ -32,8 +32,8 @@ class write_ahead_log {
   /// The frames that were written since the log was last restarted, including those behind a damaged one.
   const std::vector<frame>& frames() const { return frames_; }
 
-  /// Whether SQLite would drop a confirmed transaction. Damage to the last transaction goes unnoticed,
-  /// because it looks like an interrupted write.
+  /// Whether SQLite would drop a confirmed transaction, or the database is gone. Damage to the last
+  /// transaction goes unnoticed, because it looks like an interrupted write.
   static bool damaged(const std::string& database);
 
  private:

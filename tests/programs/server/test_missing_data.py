@@ -311,3 +311,32 @@ def test_a_move_brings_no_key_back_that_was_erased_while_the_new_server_was_away
             return True
 
     until(has_moved)
+
+
+def zero_page(file, number):
+    with open(file, "r+b") as opened:
+        opened.seek(4096 * number)
+        opened.write(bytes(4096))
+
+
+@pytest.mark.parametrize("page", [0, 20])
+def test_a_server_refuses_a_damaged_log_and_its_backup_says_so(site, page):
+    server = site.server()
+    with site.client(server) as node:
+        for key in range(30):
+            node.map("notes")[str(key)] = "milk"
+            node.sync(2, PATIENCE)
+    server.process.kill(), server.process.wait()
+    zero_page(server.folder / "spaces.sqlite-wal", page)
+    for words in ["--dev", "--listen", f"127.0.0.1:{free_port()}"], ["backup", site.folder / "backup"]:
+        done = server.command(*words)
+        assert done.returncode == 1 and "is damaged" in done.stderr
+
+
+def test_the_status_shows_a_page_that_cannot_be_read(site):
+    server = stopped_with_notes(site)
+    with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file:
+        [(page,)] = file.execute("SELECT rootpage FROM sqlite_master WHERE name = 'keys'")
+    zero_page(server.folder / "spaces.sqlite", page - 1)
+    assert server.start().ask("GET", "/spaces/list/1")[0] == 503
+    assert "spaces.sqlite is damaged" in server.command("status").stdout
