@@ -65,6 +65,12 @@ backup_objects::backup_objects(backup_records records, bool lacks_records,
   any_may_be_damaged = found.damaged != 0 && (lacks_records || source.damaged != lost_parts ||
                                               found.missing != with_lost_parts || lost_parts == 0);
   if (any_may_be_damaged) add_flaw("some records are damaged, so any object can lack updates or be missing");
+  if (found.damaged == 0 && found.damage) {
+    any_may_be_damaged = true;
+    add_flaw(
+        "its node had lost records, so any object can lack updates or be missing: see the status of that "
+        "node");
+  }
   shown = gossip::latest_shown(found);
   deltas = gossip::to_import(gossip::deltas_of(std::move(found)));
   list(names);

@@ -22,25 +22,29 @@ std::filesystem::path mark_in(const std::string& data_dir) {
 void follow(const std::string& data_dir, std::span<const gossip::storage_write* const> writes) {
   using gossip::storage_write;
   const std::string key = gossip::records::key(gossip::records::kind::damage);
+  const auto covers = [&](const storage_write::range& keys) { return keys.first <= key && key < keys.end; };
   for (const storage_write* const each : writes) {
-    if (std::ranges::count(each->erased, key, &storage_write::range::first) != 0)
-      std::filesystem::remove(mark_in(data_dir));
-    if (std::ranges::count(each->records, key, &storage_write::record::key) != 0) {
-      open_file::for_appending(mark_in(data_dir));
-      sync_names(data_dir);
-    }
+    if (std::ranges::any_of(each->erased, covers)) std::filesystem::remove(mark_in(data_dir));
+    if (std::ranges::count(each->records, key, &storage_write::record::key) != 0) create(data_dir);
   }
+}
+
+void create(const std::string& data_dir) {
+  open_file::for_appending(mark_in(data_dir));
+  sync_names(data_dir);
 }
 
 std::optional<gossip::diagnosis> problem(const std::string& data_dir) {
   if (std::error_code unreadable; !std::filesystem::exists(mark_in(data_dir), unreadable))
     return std::nullopt;
-  return {{{gossip::problem::subject::storage,
-            {},
-            fmt::format("stored records were damaged, and no peer has replaced them, so any object can lack "
-                        "updates or be missing. If no peer has the data, import a backup, and delete {}",
-                        mark_in(data_dir).string())},
-           gossip::problem_kind::object_incomplete}};
+  return {
+      {{gossip::problem::subject::storage,
+        {},
+        fmt::format(
+            "stored records were damaged, and no peer is known to have replaced them, so any object can lack "
+            "updates or be missing. If no peer has the data, import a backup. Then delete {}",
+            mark_in(data_dir).string())},
+       gossip::problem_kind::object_incomplete}};
 }
 
 }  // namespace hearsay::transport::damage_mark

@@ -16,6 +16,8 @@ namespace hearsay::transport::damage_mark {
 /// Creates or removes the file if these writes do so with the record `records::kind::damage`. Call it before
 /// their transaction, which removes the damaged records. Throws `std::filesystem::filesystem_error`.
 void follow(const std::string& data_dir, std::span<const gossip::storage_write* const> writes);
+/// Creates the file. Throws the same.
+void create(const std::string& data_dir);
 /// Nothing if the file does not exist.
 std::optional<gossip::diagnosis> problem(const std::string& data_dir);
 

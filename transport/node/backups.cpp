@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <future>
+#include <iterator>
 #include <set>
 #include <stdexcept>
 #include <utility>
@@ -13,10 +14,12 @@
 
 #include "transport/files/backup_reader.hpp"
 #include "transport/files/damage_mark.hpp"
+#include "transport/gossip/ledger/records.hpp"
 #include "transport/node/folder/shared_folder.hpp"
 #include "transport/node/import_run.hpp"
 #include "transport/node/majority_waits.hpp"
 #include "transport/node/roles/node_role.hpp"
+#include "transport/sqlite/record_file.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
@@ -106,8 +109,16 @@ void require_export(transport::runner& here) {
   transport::require_no_lock();
 }
 
-void add_damage(const transport::node_role& of, std::vector<std::string>& flaws) {
-  if (const auto damage = transport::damage_mark::problem(of.folder())) flaws.push_back(damage->text);
+// The record of a damage keeps a backup from being restored. It has to follow the file `lost-records`, which
+// an operator may have deleted, and which is all that the copy of a shared folder gets.
+transport::backup_records records_for_export(transport::runner& here) {
+  auto saved = here.disk()->snapshot();
+  transport::backup_records all(std::make_move_iterator(saved.begin()), std::make_move_iterator(saved.end()));
+  const bytes key{static_cast<std::byte>(gossip::records::kind::damage)};
+  all.erase(key);
+  if (transport::damage_mark::problem(here.data_dir()))
+    all[key] = transport::record_file::stored(key, wire::encode(gossip::records::damage()));
+  return all;
 }
 
 /// Only the keeper of a shared folder can read its database, so a temporary node copies the data.
@@ -147,7 +158,7 @@ class folder_copy {
       role_.shared()->connect_copy(core, dialled);  // another process may have become the keeper
       core.run([&](const gossip::engine& engine) { is_in_vain = engine.cannot_catch_up(); });
     }
-    add_damage(role_, flaws);
+    if (transport::damage_mark::problem(role_.folder())) transport::damage_mark::create(options_.data_dir);
     if (!is_in_vain && has_all.get()) return flaws;
     // A keeper whose first copy is unfinished lets nobody catch up, but it may have the only copy of some
     // writes.
@@ -206,13 +217,9 @@ std::vector<std::string> detail::backup_access::export_to(
   const auto kept = here.files()->keep_bytes();
   std::vector<std::string> flaws;
   if (std::string flaw = here.saving().prepare_export(warn); !flaw.empty()) flaws.push_back(std::move(flaw));
-  add_damage(*from.role_, flaws);
   // In memory, since the disk may be full, and a slow reader must not keep updates from being saved.
-  transport::backup_records records;
-  for (auto& [key, value] : here.disk()->snapshot()) {
-    to({backup_sort::record, key, value});
-    records.emplace_hint(records.end(), std::move(key), std::move(value));
-  }
+  transport::backup_records records = records_for_export(here);
+  for (const auto& [key, value] : records) to({backup_sort::record, key, value});
   const auto [empty, named] = [&] {
     transport::backup_objects found(std::move(records), false, {});
     return std::pair(found.report.objects.empty(), std::move(found.files));

@@ -253,6 +253,8 @@ void record_file::rebuild(const std::string& path) {
       put.bind(2, value);
       put.next();
     });
+    // This record is damaged, so that the next process still knows if this one ends before its first write.
+    execute(db, "INSERT OR REPLACE INTO records VALUES (x'', x'')");
     execute(db, "COMMIT");
     copy.remember();  // so that SQLite moves the log into the file
   }

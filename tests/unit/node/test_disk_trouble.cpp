@@ -11,6 +11,7 @@
 #include "tests/catch.hpp"
 #include "tests/hanging_disk.hpp"
 #include "tests/unit/node/node_test.hpp"
+#include "transport/sqlite/record_file.hpp"
 
 namespace disk_trouble_test {
 
@@ -53,6 +54,13 @@ void add(hearsay::node& to, const std::string& word) {
 }
 std::size_t count(hearsay::node& in) {
   return in.open<words>("words").read([](const auto& all) { return all.size(); });
+}
+
+void zero_page_with(const fs::path& path, const std::string& text) {
+  std::fstream file(path, std::ios::in | std::ios::out | std::ios::binary);
+  const std::size_t at = std::string(std::istreambuf_iterator<char>(file), {}).find(text);
+  REQUIRE(at != std::string::npos);
+  file.seekp(static_cast<std::streamoff>(at / 4096 * 4096)) << std::string(4096, '\0');
 }
 
 /// Why a node does not start.
@@ -229,53 +237,66 @@ TEST_CASE("all records outside a damaged page survive", "[data_dir]") {
 
 TEST_CASE("lost records fail the health and the exports until a peer or an operator mends them",
           "[data_dir]") {
-  const bool has_copy = GENERATE(false, true), is_shared = !has_copy && GENERATE(false, true);
-  CAPTURE(has_copy, is_shared);
+  const bool is_shared = GENERATE(false, true);
+  const std::size_t at_peer = GENERATE(0U, 5U, 100U);
+  CAPTURE(is_shared, at_peer);
   home here;
-  auto options = here.options();
+  auto options = here.options(), of_peer = quick_options();
   if (is_shared) options.shared_dir = std::exchange(options.data_dir, {});
-  auto of_peer = quick_options();
   of_peer.data_dir = here.path / "peer";
   of_peer.secret = options.secret = hearsay::key_pair().secret();
   options.name = "here", of_peer.name = "peer";
   std::optional<hearsay::node> node(std::in_place, options), peer(std::in_place, of_peer);
-  for (int i = 0; i < 100; ++i) add(*node, std::to_string(i) + std::string(300, 'x')), node->sync();
-  if (has_copy) {
-    node->add_peer(peer->endpoint());
-    REQUIRE(peer->catch_up(deadline, deadline));
-    REQUIRE(eventually([&] { return count(*peer) == 100; }));
-    peer->sync();
+  node->add_peer(peer->endpoint());
+  for (std::size_t i = 0; i < 100; ++i) {
+    if (i == at_peer) peer.reset();
+    add(*node, fmt::format("word {} {:x<300}", i, "")), node->sync();
+    if (peer) REQUIRE(eventually([&] { return count(*peer) == i + 1; }));
   }
   node.reset(), peer.reset();
-  if (!has_copy) fs::remove_all(of_peer.data_dir);
-  const fs::path file = here.path / "data" / "state.sqlite";
-  fs::resize_file(file, fs::file_size(file) - 4 * 4096);
+  if (at_peer == 0) fs::remove_all(of_peer.data_dir);
+  zero_page_with(here.path / "data" / "state.sqlite", "word 50 ");
 
   const auto complains = [&] {
-    const auto problems = node->health();
-    return std::ranges::any_of(problems,
+    return std::ranges::any_of(node->health(),
                                [](const auto& each) { return each.text.ends_with("lost-records"); });
   };
   for (const char* backup : {"first", "after a restart"}) {
     node.reset(), node.emplace(options);
     REQUIRE(count(*node) < 100);
     CHECK(eventually(complains));
-    CHECK_THROWS_WITH(node->export_to(here.path / backup), Catch::Contains("stored records were damaged"));
+    CHECK_THROWS_WITH(node->export_to(here.path / backup), Catch::Contains("had lost records"));
+    CHECK_THROWS_WITH(node->restore_from(here.path / backup), Catch::Contains("Nothing was changed"));
   }
   peer.emplace(of_peer);
   node->add_peer(peer->endpoint());
-  REQUIRE(peer->catch_up(deadline, deadline));
-  if (has_copy) {
+  REQUIRE((peer->catch_up(deadline, deadline) && node->catch_up(deadline, deadline)));
+  if (at_peer == 100) {
     CHECK(eventually([&] { return !complains(); }));
     CHECK(eventually([&] { return count(*node) == 100; }));
   } else {
-    REQUIRE(node->catch_up(deadline, deadline));
-    CHECK_THROWS_WITH(node->export_to(here.path / "beside"), Catch::Contains("stored records were damaged"));
+    CHECK_THROWS_WITH(node->export_to(here.path / "beside"), Catch::Contains("had lost records"));
     REQUIRE(fs::remove(here.path / "data" / "lost-records"));
     node.reset(), node.emplace(options);
     CHECK_FALSE(complains());
   }
   CHECK_NOTHROW(node->export_to(here.path / "last"));
+}
+
+TEST_CASE("a process that ends right after it has rebuilt a file leaves the damage to the next one",
+          "[data_dir]") {
+  home here;
+  {
+    hearsay::node node(here.options());
+    for (int i = 0; i < 100; ++i) add(node, fmt::format("word {} {:x<300}", i, "")), node.sync();
+  }
+  zero_page_with(here.path / "data" / "state.sqlite", "word 50 ");
+  hearsay::transport::record_file::rebuild(here.path / "data" / "state.sqlite");
+  for (const bool is_first : {true, false}) {
+    hearsay::node node(here.options());
+    node.sync();
+    CHECK(fs::remove(here.path / "data" / "lost-records") == is_first);
+  }
 }
 
 TEST_CASE("a damaged byte in the write-ahead log is reported, and an interrupted write is not",
@@ -318,6 +339,17 @@ TEST_CASE("a damaged byte in the write-ahead log is reported, and an interrupted
     hearsay::node node(options);
     REQUIRE(count(node) >= saved - 1);
     CHECK(eventually([&] { return reported.load(); }));
+  }
+  for (const std::string_view lost : {"the header of the log", "the database", "its content"}) {
+    CAPTURE(lost);
+    restore();
+    if (lost == "the header of the log") zero_page_with(log, "");
+    if (lost == "the database") fs::remove(data / "state.sqlite");
+    if (lost == "its content") fs::resize_file(data / "state.sqlite", 0);
+    hearsay::node node(here.options());
+    CHECK(count(node) == saved);  // the later frames have all pages again
+    node.sync();
+    CHECK(fs::exists(data / "lost-records"));
   }
   for (const bool cut : {true, false}) {
     CAPTURE(cut);

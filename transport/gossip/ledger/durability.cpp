@@ -96,6 +96,25 @@ void durability::restore(const records::content& saved) {
   dead_entries_ = saved.dead_entries;
 }
 
+void durability::restore_damage(std::optional<records::damage> found) {
+  if (role_rules(with_.options).starts_caught_up) return;  // see `partner_copies`
+  damage_ = std::move(found);
+  // The node cannot name any batch that it has lost, so a peer that has none of them would seem to repair it.
+  if (damage_ && damage_->may_have_had_more && is_repaired()) damage_.reset();
+}
+
+bool durability::is_repaired() const {
+  return std::ranges::all_of(
+      damage_->had, [this](const auto& each) { return with_.origins.reached(each.origin) >= each.sequence; });
+}
+
+void durability::check_repair() {
+  if (!damage_ || !is_repaired()) return;
+  damage_.reset();
+  outdated_.insert(records::kind::damage);
+  save_notes();
+}
+
 void durability::note_lack() {
   if (!with_.recorder || with_.recorder->completeness() || !with_.versions.entries().empty()) return;
   with_.recorder->note(records::completeness());

@@ -72,12 +72,7 @@ class durability {
   void note_sources(const seed_addresses& more);
   /// Notes that copy. The storage forgets the sources after it has the data.
   void note_copied();
-  /// Call this before `note_caught_up` if the data came from a peer that does not have them from this node.
-  /// The storage then forgets its `records::kind::damage`, after it has the data.
-  void note_repaired() {
-    if (lack() != nullptr) outdated_.insert(records::kind::damage);
-  }
-  /// True until `note_copied` if the storage has lost records.
+  /// True until then if the storage has lost records.
   bool has_lost_records() const;
   /// Notes that an object has taken receipts whose tombstones may be gone. The storage gets the note first.
   void note_dead_entries();
@@ -91,6 +86,10 @@ class durability {
   }
   /// Continues with the notes of an earlier process.
   void restore(const records::content& saved);
+  /// Continues with the damage that this or an earlier process has found. Call it when all is loaded.
+  void restore_damage(std::optional<records::damage> found);
+  /// Removes the record of that damage once the storage has all batches again that it has had.
+  void check_repair();
   /// Notes that the empty storage of a server is about to get an incomplete copy.
   void note_lack();
   /// The sequence up to which this node will keep all batches of `origin`: on the disk, if it has one.
@@ -123,6 +122,7 @@ class durability {
   const std::string& failure() const { return storage_failure_; }
 
  private:
+  bool is_repaired() const;
   void save_again();
   void save_notes();
   void save_sources();
@@ -133,8 +133,9 @@ class durability {
   seed_addresses sources_;
   bool copied_ = false;  // see `note_copied`
   bool dead_entries_ = false;
-  std::set<records::kind> outdated_;   // notes that the storage keeps until it has the data
-  std::uint64_t last_forgetting_ = 0;  // the write that has removed such notes
+  std::optional<records::damage> damage_;  // while a repair can be proved
+  std::set<records::kind> outdated_;       // notes that the storage keeps until it has the data
+  std::uint64_t last_forgetting_ = 0;      // the write that has removed such notes
   instant next_delivered_{0};
 };
 

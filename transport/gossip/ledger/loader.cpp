@@ -236,6 +236,7 @@ loaded load(ledger& into, instant now, const std::function<replica_id()>& new_id
   restore_batches(into, found, now);
   const std::uint64_t deltas = into.postponed.last_number();
   restore_writes(into, found, std::move(written), now);
+  into.durability.restore_damage(std::move(found.damage));
 
   into.events.take();  // the program learns nothing new from its own storage
   if (into.identity.time().is_future(found.last))

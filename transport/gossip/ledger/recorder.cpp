@@ -56,7 +56,7 @@ records::content recorder::load() {
   if (found.damaged != 0) note(*found.completeness);
   // A server does not catch up without a repair, so its completeness says the same.
   if (found.damaged != 0 && !role_rules(limits_).starts_caught_up)
-    note(records::kind::damage, wire::encode(true));
+    note(records::kind::damage, wire::encode(*found.damage, wire::limits::none()));
   if (!found.useless.erased.empty()) write(std::move(found.useless));
   return found;
 }

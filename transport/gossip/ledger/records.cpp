@@ -188,8 +188,10 @@ content read(const std::function<void(const storage::reader&)>& load) {
         case kind::dropped:
           found.dropped = decoded<bool>(*value);
           break;
-        case kind::damage:  // only the owner of the storage acts on it
-        default:            // of a later version, which may be back soon
+        case kind::damage:
+          found.damage = decoded<damage>(*value);
+          break;
+        default:  // of a later version, which may be back soon
           break;
       }
     } catch (const decode_error&) {
@@ -204,6 +206,10 @@ content read(const std::function<void(const storage::reader&)>& load) {
   found.damaged += found.missing != 0 || expected != found.objects.size() ? 1 : 0;
   if (found.damaged != 0) {
     // What was missing before this damage is still missing.
+    const damage earlier = found.damage.value_or(damage());
+    version_vector all = logged;
+    for (const auto& [origin, sequence] : earlier.had) all.raise(origin, sequence);
+    found.damage = {whole_vector(found, std::move(all)), lost_track || earlier.may_have_had_more};
     lost_track |= found.completeness && !found.completeness->caught_up;
     found.completeness = completeness();
     if (!lost_track) found.completeness->had = whole_vector(found, std::move(logged));

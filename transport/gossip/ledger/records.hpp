@@ -224,6 +224,17 @@ struct completeness {
   }
 };
 
+/// What a storage has had before it lost records.
+struct damage {
+  std::vector<version_vector::entry> had{};
+  bool may_have_had_more = false;  ///< the lost records may have included the last batches
+
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(had, may_have_had_more);
+  }
+};
+
 /// Where an object is.
 struct place {
   std::uint64_t number = 0;  ///< in the keys of its records; 0 if it is not there
@@ -269,6 +280,7 @@ struct content {
   bool unknown = false;         ///< true if nobody knows how many records are damaged
   std::optional<bool> dropped;  ///< see `recorder::drop`; only clients after version 0.4 save it
   std::optional<records::completeness> completeness;  ///< as noted, or as the damage has left it
+  std::optional<records::damage> damage;              ///< unless it was repaired
   bool was_erased_copy = false;                       ///< see `recorder::load`
   records::layout layout;                             ///< of all this
   storage_write useless;  ///< removes damaged records, and the parts of a checkpoint that did not end

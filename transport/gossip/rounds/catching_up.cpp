@@ -31,7 +31,7 @@ void catching_up::on_hello(const peer& from, const hello& body, instant now) {
   if (const auto said = with_.standings.of(from)) met_abstainer_ |= said->abstains && !is_child(from, *said);
   if (!changed || done_) return;
   if (const auto found = sources_.find(from.id); found != sources_.end())
-    found->second = {.had_data = found->second.had_data, .reached_once = found->second.reached_once};
+    found->second = {.reached_once = found->second.reached_once};
   pause_ = with_.options.hello_min;
   next_ = std::min(next_, now + pause_);
 }
@@ -110,12 +110,11 @@ void catching_up::choose(const source_facts& is, instant now) {
   std::erase_if(sources_,
                 [this](const auto& each) { return std::ranges::count(verdict_.peers, each.first) == 0; });
   for (const replica_id who : verdict_.peers) {
-    if (verdict_.founds || sources_.size() < most_sources)
-      sources_.try_emplace(who, source{.had_data = with_.standings.of(*with_.peers.find(who))->has_data()});
+    if (verdict_.founds || sources_.size() < most_sources) sources_.try_emplace(who);
   }
   std::size_t reached = 0;
   const peer* judge = nullptr;
-  bool relies_on_loner = false, repairs = false;
+  bool relies_on_loner = false;
   waits_for_time_ = false;
   for (auto& [who, each] : sources_) {
     const bool is_reached = each.wanted && with_.goals.reach(*each.wanted);
@@ -126,7 +125,6 @@ void catching_up::choose(const source_facts& is, instant now) {
     reached += is_reached && !hides ? 1 : 0;
     if (is_reached) judge = with_.peers.find(who);
     relies_on_loner |= is_reached && (said.alone || is_child(*judge, said));
-    repairs |= is_reached && each.had_data && !is_child(*judge, said);
     each.reached_once |= is_reached;
     if (is_reached && said.has_data()) with_.durability.note_copied();
     // An earlier goal is enough for this, or two seeds would unsettle each other for ever.
@@ -140,7 +138,6 @@ void catching_up::choose(const source_facts& is, instant now) {
   provisional_ = relies_on_loner;
   sources_.clear();
   next_ = instant::max();
-  if (repairs) with_.durability.note_repaired();
   with_.durability.note_caught_up();
 }
 
@@ -176,6 +173,7 @@ void catching_up::tick(instant now) {
   if (with_.joining.done()) joined_at_ = std::min(joined_at_, now);
   with_.rejoining.tick(now);
   with_.dead.tick(now);
+  with_.durability.check_repair();
   const bool serves = role_rules(with_.options).starts_caught_up;
   // Any other node takes the source with which it catches up.
   if (done_ || serves) with_.dead.replace_judge(now);

@@ -77,7 +77,6 @@ class catching_up {
  private:
   struct source {
     std::optional<goal> wanted{};  // nothing until it shows a vector
-    bool had_data = false;         // when it became a source, so it has not just copied this node
     bool reached_once = false;     // this goal or an earlier one
     bool asked = false;            // for its vector
   };
