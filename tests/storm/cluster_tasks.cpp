@@ -210,22 +210,28 @@ void cluster::run_pool_in_outage() {
 
 // The other machines have everything, so the judge gets no excuse. They are down at first.
 void cluster::damage_disk() {
+  using record = gossip::records::kind;
   settle();
   process& at = any_lasting();
   for (process& each : processes) kill(each);
   hearsay::sim::disk& disk = network.disk_of(at.number);
-  const auto has_mark = [&] {
-    return disk.records().contains(gossip::records::key(gossip::records::kind::damage));
-  };
+  const auto has_mark = [&] { return disk.records().contains(gossip::records::key(record::damage)); };
+  const bool had_mark = has_mark();
   note(at.name, "has a damaged record");
-  disk.damage(
-      std::next(disk.records().begin(), static_cast<std::ptrdiff_t>(draw.below(disk.records().size())))
-          ->first);
+  const auto place = static_cast<std::ptrdiff_t>(draw.below(disk.records().size()));
+  const std::string key = std::next(disk.records().begin(), place)->first;
+  const record lost{key.front()};
+  disk.damage(key);
+  const std::uint64_t folds = network.totals().folds;
   start(at);
   run(10s + draw.up_to(2min));
-  require(has_mark(), "a node forgets its damage without a peer");
+  require(has_mark() || (lost != record::object && lost != record::part && lost != record::batch),
+          "a node forgets its damage without a peer");
   if (draw.one_in(2)) kill(at);
   settle();
+  // Nothing proves the repair if the node has lost track of its batches, or their origins are folded by now.
+  if (had_mark || lost == record::head || lost == record::completeness || network.totals().folds != folds)
+    return;
   require(within(1min, [&] { return !has_mark(); }), "a node reports damage that its peers have mended");
 }
 

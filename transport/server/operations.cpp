@@ -125,9 +125,8 @@ server_status status_of(server_thread& server) {
   }
   if (server.disk().is_damaged())
     all.problems.push_back(
-        fmt::format("{} is damaged, so some spaces cannot be read. Stop the server, move the files whose "
-                    "names begin like "
-                    "that away, and restore a backup or follow a partner",
+        fmt::format("{} is damaged, so some spaces cannot be read. Stop the server, move it and its log "
+                    "away, and restore a backup or follow a partner",
                     server.disk().path()));
   all.problems.insert(all.problems.end(), all.outages.begin(), all.outages.end());
   for (const std::string& each : all.damaged) all.problems.push_back(about_damage(each));
