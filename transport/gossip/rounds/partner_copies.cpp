@@ -48,17 +48,10 @@ void partner_copies::check() {
   for (auto& [who, each] : copies_) {
     each.reached = each.reached || with_.goals.reach(each.wanted);
     each.reached_once |= each.reached;
-    if (each.reached_once && can_repair(*with_.peers.find(who)) && lacks_only_folded_origins())
+    // A partner that was away may never have had the lost batches. So if they are known, only they count.
+    if (each.reached_once && can_repair(*with_.peers.find(who)) && with_.durability.lack()->had.empty())
       with_.durability.note_caught_up();
   }
-}
-
-// A partner that was away may never have had what this server has lost.
-bool partner_copies::lacks_only_folded_origins() const {
-  goal whole(with_.durability.lack()->had);
-  if (with_.goals.is_outdated(whole))
-    std::erase_if(whole.lacking, [this](const auto& each) { return with_.goals.visible(each.origin) == 0; });
-  return whole.lacking.empty() || with_.goals.reach(whole);
 }
 
 bool partner_copies::has_caught_up_with(const std::string& endpoint) const {

@@ -59,7 +59,6 @@ class partner_copies {
            (with_.durability.may_have_dead_entries() || with_.retention.misses_entries());
   }
   bool can_repair(const peer& remote) const;
-  bool lacks_only_folded_origins() const;
 
   const needs with_;
   std::map<replica_id, copy> copies_;  // at most one for each server
