@@ -34,7 +34,7 @@ std::string checked_path(const std::string& folder) {
   if (write_ahead_log::damaged(path))
     throw std::runtime_error(
         fmt::format("{0} is missing, or {0}-wal is damaged, so the server would lack confirmed updates. Move "
-                    "both away, and restore a backup or follow a partner. `backup` copies what is left",
+                    "both away, and restore a backup or follow a partner",
                     path));
   return path;
 }

@@ -319,6 +319,8 @@ bool space_file::is_intact(const std::string& path) try {
 void space_file::copy(const std::string& from, const std::string& to, bool keeps_draft) {
   namespace fs = std::filesystem;
   if (!fs::exists(from)) throw std::runtime_error(fmt::format("there is no file {}", from));
+  // SQLite would remove the log beside it, after which a server starts without a word.
+  if (fs::file_size(from) == 0) throw std::runtime_error(fmt::format("{} is empty", from));
   for (const std::string& each : {to, to + "-wal"}) {
     if (fs::exists(each))
       throw std::runtime_error(fmt::format(

@@ -319,7 +319,7 @@ def zero_page(file, number):
         opened.write(bytes(4096))
 
 
-@pytest.mark.parametrize("page", [0, 20])
+@pytest.mark.parametrize("page", [0, 20, None])
 def test_a_server_refuses_a_damaged_log_and_its_backup_says_so(site, page):
     server = site.server()
     with site.client(server) as node:
@@ -327,10 +327,14 @@ def test_a_server_refuses_a_damaged_log_and_its_backup_says_so(site, page):
             node.map("notes")[str(key)] = "milk"
             node.sync(2, PATIENCE)
     server.process.kill(), server.process.wait()
-    zero_page(server.folder / "spaces.sqlite-wal", page)
-    for words in ["--dev", "--listen", f"127.0.0.1:{free_port()}"], ["backup", site.folder / "backup"]:
-        done = server.command(*words)
-        assert done.returncode == 1 and "is damaged" in done.stderr
+    if page is None:
+        (server.folder / "spaces.sqlite").write_bytes(b"")
+    else:
+        zero_page(server.folder / "spaces.sqlite-wal", page)
+    done = server.command("backup", site.folder / "backup")
+    assert done.returncode == 1 and ("is empty" if page is None else "is damaged") in done.stderr
+    done = server.command("--dev", "--listen", f"127.0.0.1:{free_port()}")
+    assert done.returncode == 1 and "is damaged" in done.stderr
 
 
 def test_the_status_shows_a_page_that_cannot_be_read(site):
