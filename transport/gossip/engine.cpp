@@ -126,9 +126,9 @@ std::string engine::adopt_era(const std::string& name, std::uint64_t era, instan
   if (era <= objects().era(name) || !valid_era(name, era)) return {};
   if (!parts_->catching_up.done() && !(parts_->seeds.empty() && peers().known() == 0))
     return "this node has not caught up";
+  if (parts_->group && parts_->group->misses_others()) return "a member is dead";
   if (peers().known() == 0 && (role_rules(options_).relies_on_server || parts_->seeds.has_others()))
     return "this node is not connected";
-  if (parts_->group && parts_->group->misses_others()) return "a member is dead";
   if (const char* const doubt = parts_->survey.doubt()) return doubt;
   for (const object_key& each : keys_named(objects().all(), name)) {
     const std::shared_ptr<object>& state = objects().at(each).state;
