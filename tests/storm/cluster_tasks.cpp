@@ -216,13 +216,12 @@ void cluster::damage_disk() {
   for (process& each : processes) kill(each);
   hearsay::sim::disk& disk = network.disk_of(at.number);
   const auto has_mark = [&] { return disk.records().contains(gossip::records::key(record::damage)); };
-  const bool had_mark = has_mark();
   note(at.name, "has a damaged record");
   const auto place = static_cast<std::ptrdiff_t>(draw.below(disk.records().size()));
   const std::string key = std::next(disk.records().begin(), place)->first;
   const record lost{key.front()};
   disk.damage(key);
-  const std::uint64_t folds = network.totals().folds;
+  const gossip::records::damage found = gossip::records::read(disk).damage.value();
   start(at);
   run(10s + draw.up_to(2min));
   require(has_mark() || (lost != record::object && lost != record::part && lost != record::batch),
@@ -230,8 +229,8 @@ void cluster::damage_disk() {
   if (draw.one_in(2)) kill(at);
   settle();
   // Nothing proves the repair if the node has lost track of its batches, or their origins are folded by now.
-  if (had_mark || lost == record::head || lost == record::completeness || network.totals().folds != folds)
-    return;
+  const auto is_listed = [&](const auto& each) { return at.node->versions().at(each.origin) != 0; };
+  if (found.may_have_had_more || !std::ranges::all_of(found.had, is_listed)) return;
   require(within(1min, [&] { return !has_mark(); }), "a node reports damage that its peers have mended");
 }
 
