@@ -13,12 +13,12 @@
 #include <hearsay/node/node.hpp>
 
 #include "transport/files/backup_reader.hpp"
-#include "transport/files/damage_mark.hpp"
 #include "transport/gossip/ledger/records.hpp"
 #include "transport/node/folder/shared_folder.hpp"
 #include "transport/node/import_run.hpp"
 #include "transport/node/majority_waits.hpp"
 #include "transport/node/roles/node_role.hpp"
+#include "transport/sqlite/damage_mark.hpp"
 #include "transport/sqlite/record_file.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"

@@ -24,7 +24,8 @@ namespace {
 void leave_out_damaged(backup_objects& found) {
   if (found.any_may_be_damaged) {
     throw std::runtime_error(
-        "some records of the backup are damaged, so any object can lack updates. Nothing was changed: use "
+        "some records of the backup or of its node are damaged, so any object can lack updates. Nothing was "
+        "changed: use "
         "another backup, or import this one, which merges what is intact");
   }
   for (const std::string& name : found.damaged) {

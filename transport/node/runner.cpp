@@ -10,7 +10,6 @@
 
 #include <hearsay/gossip/detail/object/listeners.hpp>
 
-#include "transport/files/damage_mark.hpp"
 #include "transport/gossip/delivery/ending.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/node/checked_options.hpp"
@@ -34,10 +33,7 @@ runner::runner(node_options options, bool for_folder)
                 ? nullptr
                 : std::make_shared<database>(options_.data_dir, options_.unsaved_bytes,
                                              options_.key && !for_folder,
-                                             [this](const record_file& saved, auto writes) {
-                                               damage_mark::follow(data_dir_, writes);
-                                               rollbacks_.before_writes(saved, writes);
-                                             })),
+                                             std::bind_front(&rollback_files::before_writes, &rollbacks_))),
       engine_(engine_options(), replica(first_.id(), clock_note_.restore()), replica_id::random().value,
               steady_now(), first_.continues() ? gossip::start::same_writer : gossip::start::new_writer),
       admission_(options_.cluster_key ? std::make_unique<admission>(engine_, *keys_, options_, steady_now())

@@ -12,6 +12,7 @@
 #include <system_error>
 #include <utility>
 
+#include "transport/sqlite/damage_mark.hpp"
 #include "transport/sqlite/write_ahead_log.hpp"
 #include "transport/system/system.hpp"
 
@@ -54,14 +55,16 @@ database::database(const std::string& folder, std::size_t most_waiting, bool clo
 }
 
 void database::load(const reader& take) {
+  const reader filtered = damage_mark::without_accepted_damage(folder_.path(), take);
   std::string next;
   try {
     if (!file_ && !failing_) throw sqlite_error(nullptr, SQLITE_CORRUPT);
-    if (file_) file_->read(next, take);
+    if (file_) file_->read(next, filtered);
   } catch (const sqlite_error& error) {
     if (!error.damage()) throw;
     file_.reset();
     try {
+      damage_mark::create(folder_.path());  // a crash can leave no database at all
       record_file::rebuild(path_);
     } catch (const std::exception& failed) {
       throw std::runtime_error(fmt::format("the data in {} are damaged, and cannot be repaired: {}",
@@ -69,7 +72,7 @@ void database::load(const reader& take) {
     }
     take("", std::nullopt);
     open();
-    file_->read(next, take);
+    file_->read(next, filtered);
   }
   thread_ = start_quiet_thread([this] { run(); });
 }
@@ -208,6 +211,7 @@ void database::save(std::deque<gossip::storage_write>& writes) {
   for (const auto& each : writes) {
     if (each.losses == losses_) current.push_back(&each);
   }
+  damage_mark::follow(folder_.path(), current);
   if (prepare_) prepare_(*file_, current);
   for (auto& each : writes) each.rollbacks.clear();  // a transaction that fails is repeated
   if (current.empty()) return;

@@ -89,7 +89,9 @@ bool write_ahead_log::damaged(const std::string& database) {
   if (std::error_code missing;
       !first.frames_.empty() && (std::filesystem::file_size(database, missing) == 0 || missing))
     return true;
-  return first.confirmed_behind_ && write_ahead_log(database).first_refused_ == first.first_refused_;
+  if (!first.confirmed_behind_) return false;
+  const write_ahead_log second(database);
+  return second.confirmed_behind_ && second.first_refused_ == first.first_refused_;
 }
 
 }  // namespace hearsay::transport

@@ -11,6 +11,8 @@
 #include "tests/catch.hpp"
 #include "tests/hanging_disk.hpp"
 #include "tests/unit/node/node_test.hpp"
+#include "transport/gossip/ledger/records.hpp"
+#include "transport/sqlite/database.hpp"
 #include "transport/sqlite/record_file.hpp"
 
 namespace disk_trouble_test {
@@ -281,6 +283,9 @@ TEST_CASE("lost records fail the health and the exports until a peer or an opera
     CHECK_FALSE(complains());
   }
   CHECK_NOTHROW(node->export_to(here.path / "last"));
+  node.reset();
+  hearsay::transport::database accepted(here.path / "data", 1 << 20, /*closed=*/true);
+  CHECK_FALSE(hearsay::gossip::records::read(accepted).damage);  // or no later damage could be repaired
 }
 
 TEST_CASE("a process that ends right after it has rebuilt a file leaves the damage to the next one",

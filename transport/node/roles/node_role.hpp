@@ -9,9 +9,9 @@
 
 #include <hearsay/node/detail/role_traits.hpp>
 
-#include "transport/files/damage_mark.hpp"
 #include "transport/node/conditions.hpp"
 #include "transport/node/runner.hpp"
+#include "transport/sqlite/damage_mark.hpp"
 
 namespace hearsay::transport {
 

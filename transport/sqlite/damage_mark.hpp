@@ -18,6 +18,8 @@ namespace hearsay::transport::damage_mark {
 void follow(const std::string& data_dir, std::span<const gossip::storage_write* const> writes);
 /// Creates the file. Throws the same.
 void create(const std::string& data_dir);
+/// Passes all records on to `take`, except that one if the file does not exist now.
+gossip::storage::reader without_accepted_damage(const std::string& data_dir, gossip::storage::reader take);
 /// Nothing if the file does not exist.
 std::optional<gossip::diagnosis> problem(const std::string& data_dir);
 
