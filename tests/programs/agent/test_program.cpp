@@ -724,8 +724,8 @@ TEST_CASE("an agent has the earlier file if the bytes of a later one are lost") 
   {
     const agent alone(home.path("b"), {"--name", "lost", "--data-dir", home.path("lost")});
     for (const char* name : {"cat", "dog"})
-      REQUIRE(alone({"files", "put", "photos", name, home.file("new", "newer")}).code == 0);
-  }
+      REQUIRE(alone({"files", "put", "photos", name, home.file("new", "newer"), "--wait", "disk"}).code == 0);
+  }  // SIGKILL
   std::filesystem::remove_all(home.path("lost/files"));
   const agent lost(home.path("b"),
                    {"--name", "lost", "--data-dir", home.path("lost"), "--seed", kept.endpoint()});
