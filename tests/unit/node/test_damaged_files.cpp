@@ -26,6 +26,15 @@ void zero_page_with(const fs::path& path, const std::string& text) {
   file.seekp(static_cast<std::streamoff>(at / 4096 * 4096)) << std::string(4096, '\0');
 }
 
+/// Leaves a data folder that lacks some of 100 words.
+void lose_words(home& here) {
+  {
+    hearsay::node node(here.options());
+    for (int i = 0; i < 100; ++i) add(node, fmt::format("word {} {:x<300}", i, "")), node.sync();
+  }
+  zero_page_with(here.path / "data" / "state.sqlite", "word 50 ");
+}
+
 }  // namespace
 
 TEST_CASE("a node whose file is damaged anywhere can save again", "[data_dir]") {
@@ -132,7 +141,8 @@ TEST_CASE("lost records fail the health and the exports until a peer or an opera
   REQUIRE((peer->catch_up(deadline, deadline) && node->catch_up(deadline, deadline)));
   if (at_peer == 100) {
     CHECK(eventually([&] { return !complains(); }));
-    CHECK(eventually([&] { return count(*node) == 100; }));
+    peer.reset(), node.reset(), node.emplace(options);
+    CHECK(count(*node) == 100);
   } else {
     CHECK_THROWS_WITH(node->export_to(here.path / "beside"), Catch::Contains("had lost records"));
     REQUIRE(fs::remove(here.path / "data" / "lost-records"));
@@ -145,14 +155,25 @@ TEST_CASE("lost records fail the health and the exports until a peer or an opera
   CHECK_FALSE(hearsay::gossip::records::read(accepted).damage);  // or no later damage could be repaired
 }
 
+TEST_CASE("lost records stay reported if the node has to fill a new folder", "[data_dir]") {
+  home here;
+  lose_words(here);
+  std::optional<hearsay::node> node(std::in_place, here.options());
+  node->sync();
+  fs::rename(here.path / "data", here.path / "elsewhere");
+  REQUIRE(here.reports(event_kind::storage_failed));
+  fs::create_directory(here.path / "data");
+  REQUIRE(here.reports(event_kind::storage_recovered));
+  node->sync();
+  CHECK_THROWS_WITH(node->export_to(here.path / "first"), Catch::Contains("had lost records"));
+  node.reset(), node.emplace(here.options());
+  CHECK_THROWS_WITH(node->export_to(here.path / "second"), Catch::Contains("had lost records"));
+}
+
 TEST_CASE("a process that ends right after it has rebuilt a file leaves the damage to the next one",
           "[data_dir]") {
   home here;
-  {
-    hearsay::node node(here.options());
-    for (int i = 0; i < 100; ++i) add(node, fmt::format("word {} {:x<300}", i, "")), node.sync();
-  }
-  zero_page_with(here.path / "data" / "state.sqlite", "word 50 ");
+  lose_words(here);
   hearsay::transport::record_file::rebuild(here.path / "data" / "state.sqlite");
   for (const bool is_first : {true, false}) {
     hearsay::node node(here.options());

@@ -100,7 +100,7 @@ void durability::restore_damage(std::optional<records::damage> found) {
   if (role_rules(with_.options).starts_caught_up) return;  // see `partner_copies`
   damage_ = std::move(found);
   // The node cannot name any batch that it has lost, so a peer that has none of them would seem to repair it.
-  if (damage_ && damage_->may_have_had_more && is_repaired()) damage_.reset();
+  can_prove_repair_ = damage_ && !(damage_->may_have_had_more && is_repaired());
 }
 
 bool durability::is_repaired() const {
@@ -109,7 +109,7 @@ bool durability::is_repaired() const {
 }
 
 void durability::check_repair() {
-  if (!damage_ || !is_repaired()) return;
+  if (!damage_ || !can_prove_repair_ || !is_repaired()) return;
   damage_.reset();
   outdated_.insert(records::kind::damage);
   save_notes();
@@ -176,6 +176,7 @@ void durability::save_again() {
   if (with_.identity.ban() == write_ban::deleted) with_.recorder->drop();
   if (!with_.written.origins.empty())
     with_.recorder->note(records::kind::own_origins, wire::encode(with_.written.origins));
+  if (damage_) with_.recorder->note(records::kind::damage, wire::encode(*damage_, wire::limits::none()));
   if (std::exchange(dead_entries_, false)) note_dead_entries();
   if (!sources_.empty()) save_sources();
   if (contacts != saved_contacts()) with_.recorder->save(contacts);

@@ -133,9 +133,10 @@ class durability {
   seed_addresses sources_;
   bool copied_ = false;  // see `note_copied`
   bool dead_entries_ = false;
-  std::optional<records::damage> damage_;  // while a repair can be proved
-  std::set<records::kind> outdated_;       // notes that the storage keeps until it has the data
-  std::uint64_t last_forgetting_ = 0;      // the write that has removed such notes
+  std::optional<records::damage> damage_;  // until it is repaired
+  bool can_prove_repair_ = false;
+  std::set<records::kind> outdated_;   // notes that the storage keeps until it has the data
+  std::uint64_t last_forgetting_ = 0;  // the write that has removed such notes
   instant next_delivered_{0};
 };
 
