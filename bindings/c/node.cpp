@@ -182,8 +182,8 @@ hearsay_status hearsay_node_leave(hearsay_node* node) {
     const std::unique_ptr<hearsay_node, void (*)(hearsay_node*)> stops(node, hearsay_node_stop);
     if (leaving.leave()) return hearsay_status{HEARSAY_OK};
     return hearsay::c::failed(HEARSAY_TIMEOUT,
-                              "no other member has confirmed the last updates of this node, or an erasure "
-                              "has discarded some, which the log names");
+                              "no other member has confirmed the last updates of this node, or some were "
+                              "discarded or damaged, which the log explains");
   });
 }
 

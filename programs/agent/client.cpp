@@ -135,9 +135,11 @@ void client::finish() {
     case result::missing:
       throw command_failed(answer.text.empty() ? missing(wanted) : answer.text, exit_refused);
     case result::late:
-      throw command_failed(
-          answer.text.empty() ? "the agent left, but not enough members have its last updates" : answer.text,
-          exit_timeout);
+      throw command_failed(answer.text.empty()
+                               ? "the agent left, but not enough members have its last updates, or its log "
+                                 "names a loss. Keep its data folder"
+                               : answer.text,
+                           exit_timeout);
     case result::refused:
       throw command_failed(answer.text, exit_refused);
     case result::done:

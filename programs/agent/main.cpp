@@ -71,7 +71,7 @@ int run_agent(arguments& given) {
   options.settings.complete();
   if (!shared.empty()) program::require_fitting_secret(options.settings.node);
   if (!program::run_agent(std::move(options))) {
-    throw program::command_failed("this agent has left, but not enough members have its last updates",
+    throw program::command_failed("this agent has left, but not enough members have all its updates",
                                   program::exit_timeout);
   }
   return program::exit_done;

@@ -9,6 +9,7 @@
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/membership/votes.hpp"
 #include "transport/node/roles/node_role.hpp"
+#include "transport/sqlite/damage_mark.hpp"
 #include "transport/system/phrases.hpp"
 #include "transport/system/system.hpp"
 
@@ -70,6 +71,14 @@ bool has_kept(transport::runner& here, const gossip::wait_start& since) try {
   return false;
 }
 
+// The only report of the loss is about to go with this machine.
+bool has_lost_records(transport::runner& here) {
+  if (here.disk() == nullptr) return false;
+  const auto damage = transport::damage_mark::problem(here.data_dir());
+  if (damage) here.out().log().write(damage->text);
+  return damage.has_value();
+}
+
 bool leave_in(const detail::process_ptr<transport::node_role>& role, transport::departure how) {
   const auto kept = role;  // NOLINT(performance-unnecessary-copy-initialization): as in `node::stop`
   // The caller may be within an update, so only the node's thread may flush.
@@ -77,6 +86,7 @@ bool leave_in(const detail::process_ptr<transport::node_role>& role, transport::
   kept->core->run([&](gossip::engine& engine) { start = engine.start_wait(steady_now()); });
   bool complete = true;
   const bool left = kept->leave(how, [&] { complete = has_kept(*kept->core, start); });
+  if (how == transport::departure::for_good && has_lost_records(*kept->core)) return false;
   return complete && has_kept(*kept->core, start) && left;
 }
 

@@ -199,7 +199,7 @@ class Running:
             if leaving:
                 self._handed_over = cooperatively(lambda: _native.node_leave(self.handle))
                 if not self._handed_over:
-                    log.warning("no other member has confirmed the last updates of this node, or an erasure has discarded some")
+                    log.warning("no other member has confirmed the last updates of this node, or some were discarded or damaged")
             if lost := self._take_unheard():
                 self._handed_over = False
                 log.warning("%s", lost)

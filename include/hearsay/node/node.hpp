@@ -186,7 +186,8 @@ class node {
   /// Gives up after `leave_timeout` (5 s) without progress, and after `leave_limit` (10 min) in any case.
   /// The bytes of files get the same time again.
   /// Before that, it waits in the same way until a member that stays has intact bytes of each file that is
-  /// open here. Throws `std::logic_error` without the option.
+  /// open here. Returns false if the node has lost records that no peer has replaced. Throws
+  /// `std::logic_error` without the option.
   bool leave();
   /// Like `leave`, for a service that gets SIGTERM and may start again with its `node_options::data_dir`.
   /// Members that restart before it returns still count it in their majorities, for up to a day.

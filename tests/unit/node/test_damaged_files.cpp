@@ -155,6 +155,17 @@ TEST_CASE("lost records fail the health and the exports until a peer or an opera
   CHECK_FALSE(hearsay::gossip::records::read(accepted).damage);  // or no later damage could be repaired
 }
 
+TEST_CASE("a member with lost records fails to leave for good", "[data_dir]") {
+  home here;
+  lose_words(here);
+  auto options = here.options();
+  options.name = "here";
+  CHECK(hearsay::node(options).leave_for_now());
+  CHECK_FALSE(hearsay::node(options).leave());
+  REQUIRE(fs::remove(here.path / "data" / "lost-records"));
+  CHECK(hearsay::node(options).leave());
+}
+
 TEST_CASE("lost records stay reported if the node has to fill a new folder", "[data_dir]") {
   home here;
   lose_words(here);
