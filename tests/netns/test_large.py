@@ -43,6 +43,7 @@ def test_a_file_passes_a_hub_between_nats_and_continues_after_sigkill():
     writer("incr", "meanwhile")
     until(lambda: reader("get", "meanwhile") is not None)
     calm(0, hub, writer, reader)
+    assert reader("incr", "saved", "--wait", "disk") is not None  # and with it the name of the file
     before = received(reader, "cat")
     assert before < len(content)
     reader.stop(signal.SIGKILL)

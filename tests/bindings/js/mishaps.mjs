@@ -74,7 +74,7 @@ test("a replica starts offline with what it had, and close does not drop the onl
   const [home, hub] = [folder(), await server()];
   const before = await client(t, hub, "ann", { folder: home });
   before.counter("hits").add();
-  await before.ready(), await before.close(), await hub.kill();
+  await before.ready(), await before.sync(), await before.close(), await hub.kill();
   const after = await open("list", { server: hub.url, user: "ann", token: () => token("ann", "list"), folder: home, WebSocket });
   assert.deepEqual([after.counter("hits").value, after.status.saved, after.status.ready], [1, true, true]);
   after.counter("hits").add();

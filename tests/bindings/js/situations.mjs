@@ -135,7 +135,7 @@ test("changes that a restored server lacks are not saved until it has them again
   first.counter("hits").add(), await first.sync(), await first.close(), await hub.kill();
   const restored = await server_with({ data: backup }), second = await client(t, restored, "ann", { folder: home }), saved = [];
   second.addEventListener("status", () => saved.push(second.status.saved));
-  await second.catch_up(), await second.close(), await restored.kill(), await restored.start();
+  await second.catch_up(), await second.sync(), await second.close(), await restored.kill(), await restored.start();
   assert(saved.includes(false));
   assert.equal(await restored.value("list", "hits"), 2);
 });

@@ -58,6 +58,7 @@ class Trouble(Case):
         a, b = both = self.cluster(2, faults=True)
         for each in both + [a]:
             restart_with_clock(each, 3600)
+        self.settle(both)
         b.kill()
         until(lambda: "dead" in statuses(a).values())
         a.faults(clock=0)
@@ -71,6 +72,7 @@ class Trouble(Case):
         a("HSET cart item 1"), a("MSET read 1 dated 1")
         self.settle(three)
         restart_with_clock(slow, -86400)
+        until(lambda: slow("SET probe 1 EX 600") and slow("TTL probe") > 80_000)  # it has reached both others
         slow("HEARSAY.ONLINE no")
         in_an_hour = int(time.time()) + 3600
         for command in ("EXPIRE cart 3600", "GETEX read PX 3600000", f"EXPIREAT dated {in_an_hour}", "SETEX plain 3600 1",
@@ -85,7 +87,9 @@ class Trouble(Case):
         a, b, fast = three = self.cluster(3, faults=True)
         a("HSET cart item 1"), a("EXPIRE cart 3600")
         self.settle(three)
+        self.assertEqual(fast("HEARSAY.SYNC 1 60000"), 1)
         restart_with_clock(fast, 86400)
+        until(lambda: "s ahead" in str(fast("HDEL cart none")))  # it has reached both others
         self.assertRegex(str(fast("HSET cart other 1")), r"clock is 86\d{3} s ahead")
         fast.faults(clock=0)
         self.assertEqual(fast("HSET cart other 1"), 1)

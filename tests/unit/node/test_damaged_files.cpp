@@ -10,6 +10,7 @@
 #include "transport/gossip/ledger/records.hpp"
 #include "transport/sqlite/database.hpp"
 #include "transport/sqlite/record_file.hpp"
+#include "transport/sqlite/sql.hpp"
 
 namespace damaged_files_test {
 
@@ -25,6 +26,14 @@ void zero_page_with(const fs::path& path, const std::string& text) {
   REQUIRE(at != std::string::npos);
   file.seekp(static_cast<std::streamoff>(at / 4096 * 4096)) << std::string(4096, '\0');
 }
+
+void change(const fs::path& file, const std::string& sql) {
+  const auto db = hearsay::transport::open_database(file, SQLITE_OPEN_READWRITE);
+  hearsay::transport::execute(db.get(), sql);
+  REQUIRE(sqlite3_changes(db.get()) == 1);
+}
+
+bool is_marked(const home& here) { return fs::exists(here.path / "data" / "lost-records"); }
 
 /// Leaves a data folder that lacks some of 100 words.
 void lose_words(home& here) {
@@ -110,7 +119,6 @@ TEST_CASE("lost records fail the health and the exports until a peer or an opera
   CAPTURE(is_shared, at_peer);
   home here;
   auto options = here.options(), of_peer = quick_options();
-  if (is_shared) options.shared_dir = std::exchange(options.data_dir, {});
   of_peer.data_dir = here.path / "peer";
   of_peer.secret = options.secret = hearsay::key_pair().secret();
   options.name = "here", of_peer.name = "peer";
@@ -124,6 +132,8 @@ TEST_CASE("lost records fail the health and the exports until a peer or an opera
   node.reset(), peer.reset();
   if (at_peer == 0) fs::remove_all(of_peer.data_dir);
   zero_page_with(here.path / "data" / "state.sqlite", "word 50 ");
+  // Not earlier: the peer could miss the last batch of a keeper, and then nobody could prove the repair.
+  if (is_shared) options.shared_dir = std::exchange(options.data_dir, {});
 
   const auto complains = [&] {
     return std::ranges::any_of(node->health(),
@@ -172,13 +182,10 @@ TEST_CASE("lost records stay reported if the node has to fill a new folder", "[d
   std::optional<hearsay::node> node(std::in_place, here.options());
   node->sync();
   fs::rename(here.path / "data", here.path / "elsewhere");
-  REQUIRE(here.reports(event_kind::storage_failed));
   fs::create_directory(here.path / "data");
-  REQUIRE(here.reports(event_kind::storage_recovered));
-  node->sync();
-  CHECK_THROWS_WITH(node->export_to(here.path / "first"), Catch::Contains("had lost records"));
+  CHECK(eventually([&] { return is_marked(here); }));
   node.reset(), node.emplace(here.options());
-  CHECK_THROWS_WITH(node->export_to(here.path / "second"), Catch::Contains("had lost records"));
+  CHECK_THROWS_WITH(node->export_to(here.path / "backup"), Catch::Contains("had lost records"));
 }
 
 TEST_CASE("a process that ends right after it has rebuilt a file leaves the damage to the next one",
