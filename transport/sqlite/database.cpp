@@ -273,6 +273,7 @@ std::vector<std::pair<bytes, bytes>> database::snapshot() {
       if (!file_)
         return "the data folder is gone. Create it again while the node runs, so that the node saves its "
                "objects there";
+      if (!complete_) return "the node is saving all its objects again, since its file was lost. Try again";
       file_->read_stored([&](std::span<const std::byte> key, std::span<const std::byte> value) {
         all.emplace_back(bytes(key.begin(), key.end()), bytes(value.begin(), value.end()));
       });

@@ -188,6 +188,19 @@ TEST_CASE("lost records stay reported if the node has to fill a new folder", "[d
   CHECK_THROWS_WITH(node->export_to(here.path / "backup"), Catch::Contains("had lost records"));
 }
 
+TEST_CASE("an export right after the file was removed is whole, or fails", "[data_dir]") {
+  home here;
+  hearsay::node node(here.options());
+  add(node, "fig"), node.sync();
+  hearsay::transport::record_file::remove(here.path / "data" / "state.sqlite");
+  try {
+    node.export_to(here.path / "backup");
+    CHECK(hearsay::verify_backup(here.path / "backup").objects.size() == 1);
+  } catch (const hearsay::gossip::storage_error& error) {
+    CHECK_THAT(error.what(), Catch::Contains("Try again"));
+  }
+}
+
 TEST_CASE("a process that ends right after it has rebuilt a file leaves the damage to the next one",
           "[data_dir]") {
   home here;
