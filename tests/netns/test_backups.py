@@ -73,6 +73,19 @@ def test_a_full_disk_exports_what_it_has_saved():
     assert ("photos", 1) in [(each["name"], each["files"]) for each in alpha("verify", "backup")["objects"]]
 
 
+def test_a_repair_needs_room_for_only_one_copy():
+    (alpha,) = cluster("alpha", megabytes=16)
+    notes = "".join(f"put notes {key} {os.urandom(1000).hex()}\n" for key in range(1500))
+    assert alpha.attempt("batch", input=notes.encode()).returncode == 0
+    alpha.stop()
+    database = alpha.folder / "data/state.sqlite"
+    with open(database, "r+b") as file:
+        file.write(bytes(4096))
+    fill(alpha, but=database.stat().st_size * 3 // 2)
+    start_member(alpha)
+    assert len(alpha("get", "notes")["map"]) == 1500
+
+
 def test_erased_files_free_a_full_disk():
     alpha, beta = cluster("alpha", "beta", megabytes=20)
     for files, name in (("photos", "cat"), ("photos", "dog"), ("photos", "fox"), ("videos", "one"), ("videos", "two")):

@@ -39,6 +39,7 @@ database::database(const std::string& folder, std::size_t most_waiting, bool clo
       path_(fs::path(folder_.path()) / file_name),
       most_waiting_(most_waiting),
       prepare_(std::move(prepare)) {
+  record_file::finish_rebuild(path_);
   try {
     open();
   } catch (const sqlite_error& error) {

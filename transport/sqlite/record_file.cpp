@@ -24,7 +24,8 @@ namespace fs = std::filesystem;
 
 constexpr int format_version = 1;
 constexpr std::array<const char*, 4> file_ends{"", "-wal", "-journal", "-shm"};  // of a file and its logs
-constexpr int application = 0x68656172;  // "hear", so that `file` recognizes the database
+constexpr const char* rebuilt_end = ".rebuilt";  // of a whole copy that has yet to replace its original
+constexpr int application = 0x68656172;          // "hear", so that `file` recognizes the database
 
 // The checksum of a record stands before its value. SQLite has none for the pages of a database.
 constexpr std::size_t checksum_size = 8;
@@ -228,8 +229,11 @@ void record_file::read_only(const std::string& path, const gossip::storage::read
 }
 
 void record_file::set_aside(const std::string& path, const std::string& why) {
+  const auto is_taken = [](const std::string& name) {
+    return std::ranges::any_of(file_ends, [&](const char* end) { return fs::exists(name + end); });
+  };
   std::string to = path;
-  for (int i = 1; fs::exists(to); ++i) to = fmt::format("{}.{}{}", path, why, i);
+  for (int i = 1; is_taken(to); ++i) to = fmt::format("{}.{}{}", path, why, i);
   for (const char* const end : file_ends) {
     if (fs::exists(path + end)) fs::rename(path + end, to + end);
   }
@@ -242,9 +246,11 @@ void record_file::remove(const std::string& path) {
 void record_file::rebuild(const std::string& path) {
   const std::string fresh = path + ".new";
   remove(fresh);
-  {
+  try {
     record_file copy(fresh);
     sqlite3* const db = copy.db_.get();
+    // A log would need the same room again, and SQLite does not say if it fails to empty one at the end.
+    execute(db, "PRAGMA journal_mode = OFF");
     execute(db, "BEGIN IMMEDIATE");
     sql_statement put(db, "INSERT OR IGNORE INTO records VALUES (?, ?)");
     find_records(path, [&](std::span<const std::byte> key, std::span<const std::byte> value) {
@@ -256,10 +262,18 @@ void record_file::rebuild(const std::string& path) {
     // This record is damaged, so that the next process still knows if this one ends before its first write.
     execute(db, "INSERT OR REPLACE INTO records VALUES (x'', x'')");
     execute(db, "COMMIT");
-    copy.remember();  // so that SQLite moves the log into the file
+  } catch (...) {
+    remove(fresh);
+    throw;
   }
+  fs::rename(fresh, path + rebuilt_end);
+  finish_rebuild(path);
+}
+
+void record_file::finish_rebuild(const std::string& path) {
+  if (!fs::exists(path + rebuilt_end)) return;
   set_aside(path, "damaged");
-  fs::rename(fresh, path);
+  fs::rename(path + rebuilt_end, path);
 }
 
 }  // namespace hearsay::transport

@@ -51,6 +51,8 @@ class record_file {
   /// Keeps a damaged file under another name, `damaged1` at its end, and puts a new one with all records that
   /// can be read in its place.
   static void rebuild(const std::string& path);
+  /// Takes the last steps of that, if a crash has come between them.
+  static void finish_rebuild(const std::string& path);
   /// Renames a file and its logs, as far as they exist. `why` is the end of the new name, before a number.
   static void set_aside(const std::string& path, const std::string& why);
   /// Removes a file and its logs, as far as they exist.

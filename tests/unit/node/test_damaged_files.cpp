@@ -213,6 +213,18 @@ TEST_CASE("a process that ends right after it has rebuilt a file leaves the dama
   }
 }
 
+TEST_CASE("the next process finishes a rebuild that a crash has interrupted", "[data_dir]") {
+  home here;
+  lose_words(here);
+  const fs::path file = here.path / "data" / "state.sqlite";
+  hearsay::transport::record_file::rebuild(file);
+  fs::rename(file, file.string() + ".rebuilt");
+  if (GENERATE(false, true)) fs::rename(file.string() + ".damaged1", file);
+  hearsay::node node(here.options());
+  CHECK(count(node) > 50);
+  CHECK_FALSE(fs::exists(file.string() + ".rebuilt"));
+}
+
 TEST_CASE("a damaged byte in the write-ahead log is reported, and an interrupted write is not",
           "[data_dir]") {
   home here;
