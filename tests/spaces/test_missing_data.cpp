@@ -207,6 +207,12 @@ TEST_CASE_METHOD(with_list, "a partner that was away does not end the damage") {
   REQUIRE(ann.sync());
   all.run(1s), ann.crash(), sleep();
   damage();
+  if (GENERATE(false, true)) {  // a second damage, before the first one is repaired
+    server.core->repair("list", all.now), server.serve(), all.run(1s);
+    server.stop();
+    server.disk.all.at("list").records["8"].clear();
+    server.start();
+  }
   second.start();
   device& bob = all.add_device({"bob"}, {server.name});
   CHECK_FALSE(catches_up(bob, 1min));

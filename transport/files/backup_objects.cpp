@@ -43,6 +43,7 @@ class given_records final : public gossip::storage {
 
 backup_objects::backup_objects(backup_records records, bool lacks_records,
                                const std::vector<std::string>& names) {
+  const bool had_damage = records.contains({static_cast<std::byte>(gossip::records::kind::damage)});
   given_records source(std::move(records), lacks_records);
   gossip::records::content found = gossip::records::read(source);
   const std::set<std::string> chosen(names.begin(), names.end());
@@ -65,7 +66,7 @@ backup_objects::backup_objects(backup_records records, bool lacks_records,
   any_may_be_damaged = found.damaged != 0 && (lacks_records || source.damaged != lost_parts ||
                                               found.missing != with_lost_parts || lost_parts == 0);
   if (any_may_be_damaged) add_flaw("some records are damaged, so any object can lack updates or be missing");
-  if (found.damaged == 0 && found.damage) {
+  if (had_damage) {
     any_may_be_damaged = true;
     add_flaw(
         "its node had lost records, so any object can lack updates or be missing: see the status of that "

@@ -112,11 +112,13 @@ void require_export(transport::runner& here) {
 // The record of a damage keeps a backup from being restored. It has to follow the file `lost-records`, which
 // an operator may have deleted, and which is all that the copy of a shared folder gets.
 transport::backup_records records_for_export(transport::runner& here) {
+  const bool was_damaged =
+      transport::damage_mark::problem(here.data_dir()).has_value();  // a repair may follow
   auto saved = here.disk()->snapshot();
   transport::backup_records all(std::make_move_iterator(saved.begin()), std::make_move_iterator(saved.end()));
   const bytes key{static_cast<std::byte>(gossip::records::kind::damage)};
   all.erase(key);
-  if (transport::damage_mark::problem(here.data_dir()))
+  if (was_damaged || transport::damage_mark::problem(here.data_dir()))
     all[key] = transport::record_file::stored(key, wire::encode(gossip::records::damage()));
   return all;
 }
@@ -147,6 +149,7 @@ class folder_copy {
       if (role_.core->mail().closed()) throw;
       flaws.emplace_back(error.what());
     }
+    const bool was_damaged = transport::damage_mark::problem(role_.folder()).has_value();
     transport::keeper_note dialled;
     role_.shared()->connect_copy(core, dialled);
     const auto result = std::make_shared<std::promise<bool>>();
@@ -158,7 +161,8 @@ class folder_copy {
       role_.shared()->connect_copy(core, dialled);  // another process may have become the keeper
       core.run([&](const gossip::engine& engine) { is_in_vain = engine.cannot_catch_up(); });
     }
-    if (transport::damage_mark::problem(role_.folder())) transport::damage_mark::create(options_.data_dir);
+    if (was_damaged || transport::damage_mark::problem(role_.folder()))
+      transport::damage_mark::create(options_.data_dir);
     if (!is_in_vain && has_all.get()) return flaws;
     // A keeper whose first copy is unfinished lets nobody catch up, but it may have the only copy of some
     // writes.

@@ -88,7 +88,8 @@ void runner::start_threads() {
     out_->close({});
     throw;
   }
-  if (disk_) saver_.take_found();  // the first read has to show what an earlier process has confirmed
+  // The first read has to show what an earlier process has confirmed.
+  if (disk_) saver_.take_found(saver::found_by::earlier_process);
 }
 
 // Listeners may write. They may also wait for the node, and only its end releases them.

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <chrono>
+#include <filesystem>
 #include <stdexcept>
 #include <thread>
 #include <utility>
@@ -11,6 +12,7 @@
 #include "transport/gossip/ledger/exports.hpp"
 #include "transport/gossip/ledger/own_writes.hpp"
 #include "transport/node/conditions.hpp"
+#include "transport/sqlite/damage_mark.hpp"
 #include "transport/sqlite/exports.hpp"
 #include "transport/system/system.hpp"
 
@@ -25,7 +27,7 @@ void require_no_lock() {
 }
 
 void saver::start() {
-  taker_ = out_.add_listener({}, [this] { take_found(); });
+  taker_ = out_.add_listener({}, [this] { take_found(found_by::this_process); });
 }
 
 void saver::tick() {
@@ -51,11 +53,15 @@ void saver::flush_and_write() {
   disk_->sync(*last);
 }
 
-void saver::take_found() {
+void saver::take_found(found_by who) {
   const std::lock_guard alone(taking_);
   for (const std::string& file : disk_->found()) {
     try {
-      for (auto& parts : by_object(read_rest(file), options_.update_bytes))
+      auto rest = read_rest(file, [&] {
+        // The process that sets a file aside still has all its content in memory.
+        if (who == found_by::earlier_process) damage_mark::create(std::filesystem::path(file).parent_path());
+      });
+      for (auto& parts : by_object(std::move(rest), options_.update_bytes))
         engine_.run([&](gossip::engine& engine) { engine.take_over(std::move(parts), steady_now()); });
       save();
       record_file::remove(file);

@@ -27,6 +27,9 @@ class saver {
  public:
   using instant = gossip::instant;
 
+  /// Who has set a file aside.
+  enum class found_by : std::uint8_t { earlier_process, this_process };
+
   /// `disk` is null without `node_options::data_dir`. Keeps references to all arguments.
   saver(guarded_engine& engine, const gossip::options& options, database* disk, mailbox& mail, publisher& out)
       : engine_(engine), options_(options), disk_(disk), mail_(mail), out_(out) {}
@@ -34,7 +37,7 @@ class saver {
   /// Creates the callback. Requires a disk.
   void start();
   /// Merges the files that had to make room for the one that the disk uses now. Not for the node's thread.
-  void take_found();
+  void take_found(found_by who);
   /// Looks for such files again if the disk has lost its own. For the node's thread.
   void tick();
 

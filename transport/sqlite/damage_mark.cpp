@@ -6,7 +6,6 @@
 #include <algorithm>
 #include <filesystem>
 #include <system_error>
-#include <utility>
 
 #include "transport/gossip/ledger/records.hpp"
 #include "transport/system/file.hpp"
@@ -18,34 +17,33 @@ std::filesystem::path mark_in(const std::string& data_dir) {
   return std::filesystem::path(data_dir) / "lost-records";
 }
 
-std::string record_key() { return gossip::records::key(gossip::records::kind::damage); }
+bool adds_record(const gossip::storage_write* write) {
+  return std::ranges::count(write->records, record_key(), &gossip::storage_write::record::key) != 0;
+}
 
 }  // namespace
 
-void follow(const std::string& data_dir, std::span<const gossip::storage_write* const> writes) {
-  using gossip::storage_write;
-  const std::string key = record_key();
-  const auto covers = [&](const storage_write::range& keys) { return keys.first <= key && key < keys.end; };
-  for (const storage_write* const each : writes) {
-    if (std::ranges::any_of(each->erased, covers)) std::filesystem::remove(mark_in(data_dir));
-    if (std::ranges::count(each->records, key, &storage_write::record::key) != 0) create(data_dir);
-  }
-}
+std::string record_key() { return gossip::records::key(gossip::records::kind::damage); }
 
 void create(const std::string& data_dir) {
   open_file::for_appending(mark_in(data_dir));
   sync_names(data_dir);
 }
 
-gossip::storage::reader without_accepted_damage(const std::string& data_dir, gossip::storage::reader take) {
-  if (problem(data_dir)) return take;
-  return [take = std::move(take), record = record_key()](std::string_view key, auto value) {
-    if (key != record) take(key, value);
-  };
+void before_writes(const std::string& data_dir, std::span<const gossip::storage_write* const> writes) {
+  if (std::ranges::any_of(writes, adds_record)) create(data_dir);
+}
+
+void after_writes(const std::string& data_dir, std::span<const gossip::storage_write* const> writes) {
+  const auto covers = [key = record_key()](const auto& keys) { return keys.first <= key && key < keys.end; };
+  bool is_removed = false;
+  for (const gossip::storage_write* const each : writes)
+    is_removed = (is_removed || std::ranges::any_of(each->erased, covers)) && !adds_record(each);
+  if (is_removed) std::filesystem::remove(mark_in(data_dir));
 }
 
 std::optional<gossip::diagnosis> problem(const std::string& data_dir) {
-  if (std::error_code unreadable; !std::filesystem::exists(mark_in(data_dir), unreadable))
+  if (std::error_code failed; !std::filesystem::exists(mark_in(data_dir), failed) && !failed)
     return std::nullopt;
   return {
       {{gossip::problem::subject::storage,

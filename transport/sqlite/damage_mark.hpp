@@ -13,14 +13,19 @@
 /// can accept the loss by deleting it.
 namespace hearsay::transport::damage_mark {
 
-/// Creates or removes the file if these writes do so with the record `records::kind::damage`. Call it before
-/// their transaction, which removes the damaged records. Throws `std::filesystem::filesystem_error`.
-void follow(const std::string& data_dir, std::span<const gossip::storage_write* const> writes);
-/// Creates the file. Throws the same.
+/// The key of the record `records::kind::damage`. It counts only while the file exists.
+std::string record_key();
+
+/// @name These throw `std::filesystem::filesystem_error`.
+/// @{
 void create(const std::string& data_dir);
-/// Passes all records on to `take`, except that one if the file does not exist now.
-gossip::storage::reader without_accepted_damage(const std::string& data_dir, gossip::storage::reader take);
-/// Nothing if the file does not exist.
+/// Creates the file if these writes add that record. Their transaction removes the damaged records.
+void before_writes(const std::string& data_dir, std::span<const gossip::storage_write* const> writes);
+/// Removes the file if they have removed the record. The repair may have been in the same transaction.
+void after_writes(const std::string& data_dir, std::span<const gossip::storage_write* const> writes);
+/// @}
+
+/// Nothing if the file is known not to exist.
 std::optional<gossip::diagnosis> problem(const std::string& data_dir);
 
 }  // namespace hearsay::transport::damage_mark

@@ -56,7 +56,13 @@ database::database(const std::string& folder, std::size_t most_waiting, bool clo
 }
 
 void database::load(const reader& take) {
-  const reader filtered = damage_mark::without_accepted_damage(folder_.path(), take);
+  const bool is_marked = damage_mark::problem(folder_.path()).has_value();
+  bool has_record = false;
+  const reader filtered = [&](std::string_view key, auto value) {
+    const bool is_record = key == damage_mark::record_key();
+    has_record |= is_record;
+    if (is_marked || !is_record) take(key, value);  // or else the operator has accepted the damage
+  };
   std::string next;
   try {
     if (!file_ && !failing_) throw sqlite_error(nullptr, SQLITE_CORRUPT);
@@ -74,6 +80,7 @@ void database::load(const reader& take) {
     take("", std::nullopt);
     open();
     file_->read(next, filtered);
+    if (is_marked && !has_record) take(damage_mark::record_key(), std::nullopt);  // it was on a lost page
   }
   thread_ = start_quiet_thread([this] { run(); });
 }
@@ -212,7 +219,7 @@ void database::save(std::deque<gossip::storage_write>& writes) {
   for (const auto& each : writes) {
     if (each.losses == losses_) current.push_back(&each);
   }
-  damage_mark::follow(folder_.path(), current);
+  damage_mark::before_writes(folder_.path(), current);
   if (prepare_) prepare_(*file_, current);
   for (auto& each : writes) each.rollbacks.clear();  // a transaction that fails is repeated
   if (current.empty()) return;
@@ -223,6 +230,7 @@ void database::save(std::deque<gossip::storage_write>& writes) {
     return begin_anew();
   }
   if (!file_->untouched()) return begin_anew();
+  damage_mark::after_writes(folder_.path(), current);
   if (std::ranges::any_of(current, &gossip::storage_write::complete)) complete_ = true;
 }
 

@@ -29,13 +29,17 @@ gossip::records::content load(const std::string& file) {
 
 }  // namespace
 
-std::vector<gossip::object_delta> read_rest(const std::string& file) {
+std::vector<gossip::object_delta> read_rest(const std::string& file, const std::function<void()>& on_damage) {
+  gossip::records::content found;
   try {
-    return gossip::deltas_of(load(file));
+    found = load(file);
+    if (found.damaged != 0) on_damage();
   } catch (const sqlite_error&) {
+    on_damage();  // first, since the disk may have no room for the copy
     record_file::rebuild(file);
-    return gossip::deltas_of(load(file));
+    found = load(file);
   }
+  return gossip::deltas_of(std::move(found));
 }
 
 std::vector<gossip::object_delta> read_deltas(const record_file& saved,

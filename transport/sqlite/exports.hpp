@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -10,9 +11,9 @@
 
 namespace hearsay::transport {
 
-/// Reads the deltas of all objects in the data of a node, as far as the file can be read. If it is damaged,
-/// it stays under another name; see `record_file::rebuild`.
-std::vector<gossip::object_delta> read_rest(const std::string& file);
+/// Reads the deltas of all objects in the data of a node, as far as the file can be read. Calls `on_damage`
+/// if that is not all. A file with a damaged page stays under another name; see `record_file::rebuild`.
+std::vector<gossip::object_delta> read_rest(const std::string& file, const std::function<void()>& on_damage);
 /// Reads the deltas of all objects in an open file, and those in the batches that are `waiting` for it.
 std::vector<gossip::object_delta> read_deltas(const record_file& saved,
                                               std::span<const gossip::storage_write* const> waiting);

@@ -201,6 +201,72 @@ TEST_CASE("an export right after the file was removed is whole, or fails", "[dat
   }
 }
 
+TEST_CASE("damage to a file that the last process had set aside is reported", "[data_dir]") {
+  home here;
+  lose_words(here);
+  fs::rename(here.path / "data" / "state.sqlite", here.path / "data" / "state.sqlite.found1");
+  hearsay::node node(here.options());
+  REQUIRE(count(node) < 100);
+  CHECK(is_marked(here));
+}
+
+TEST_CASE("the mark of lost records outlives the transaction that has the repair", "[data_dir]") {
+  home here;
+  const std::string key = hearsay::gossip::records::key(hearsay::gossip::records::kind::damage);
+  std::atomic<bool> was_unmarked = false;
+  hearsay::transport::database disk(here.path / "data", 1 << 20, false, [&](const auto&, auto writes) {
+    for (const auto* const each : writes)
+      was_unmarked = was_unmarked || (!each->erased.empty() && !is_marked(here));
+  });
+  disk.notify([] {});
+  disk.load([](auto, auto) {});
+  disk.write({.erased = {}, .records = {{key, {}}}}), disk.sync(1);
+  disk.write({.erased = {hearsay::gossip::records::only(key)}, .records = {}}), disk.sync(2);
+  CHECK_FALSE(was_unmarked);
+  CHECK_FALSE(is_marked(here));
+}
+
+TEST_CASE("a peer that has copied a damaged node does not end the report after further damage",
+          "[data_dir]") {
+  home here;
+  lose_words(here);
+  hearsay::node peer(quick_options());
+  const auto meet = [&] {
+    hearsay::node node(here.options({peer.endpoint()}));
+    REQUIRE(eventually([&] { return count(peer) == count(node); }));
+    node.catch_up(deadline, 1s);
+    CHECK_THROWS_WITH(node.export_to(here.path / std::to_string(node.id().value)),
+                      Catch::Contains("had lost records"));
+  };
+  meet();
+  if (GENERATE(true, false)) {
+    change(here.path / "data" / "state.sqlite", "UPDATE records SET value = x'00' WHERE key = x'6e'");
+  } else {  // as if its page were lost
+    change(here.path / "data" / "state.sqlite", "DELETE FROM records WHERE key = x'6e'");
+    zero_page_with(here.path / "data" / "state.sqlite", "SQLite format");
+  }
+  meet();
+  CHECK(is_marked(here));
+}
+
+TEST_CASE("a damaged part does not make the backup of a damaged node restorable", "[data_dir]") {
+  home here, other;
+  {
+    hearsay::node node(here.options());
+    node.open<hearsay::g_counter>("a counter").update(plus(1)), node.sync();
+  }
+  lose_words(here);
+  CHECK_THROWS(hearsay::node(here.options()).export_to(here.path / "backup"));
+  change(here.path / "backup",
+         "UPDATE records SET value = x'00' WHERE key = (SELECT key FROM records WHERE key BETWEEN x'33' AND "
+         "x'34' "
+         "ORDER BY length(value))");
+  hearsay::node healthy(other.options());
+  add(healthy, "fig");
+  CHECK_THROWS_WITH(healthy.restore_from(here.path / "backup"), Catch::Contains("Nothing was changed"));
+  CHECK(count(healthy) == 1);
+}
+
 TEST_CASE("a process that ends right after it has rebuilt a file leaves the damage to the next one",
           "[data_dir]") {
   home here;

@@ -198,6 +198,8 @@ content read(const std::function<void(const storage::reader&)>& load) {
       ++found.damaged;
       found.unknown |= key.empty();
       lost_track |= key.empty() || is(kind::head) || is(kind::completeness);
+      // Nobody knows any more what an earlier damage has taken. No peer has this batch.
+      if (is(kind::damage)) found.damage = {{{copied_restores, 1}}};
       drop(key);
     }
   });
@@ -206,11 +208,14 @@ content read(const std::function<void(const storage::reader&)>& load) {
   found.damaged += found.missing != 0 || expected != found.objects.size() ? 1 : 0;
   if (found.damaged != 0) {
     // What was missing before this damage is still missing.
+    if (found.completeness && !found.completeness->caught_up) {
+      for (const auto& [origin, sequence] : found.completeness->had) logged.raise(origin, sequence);
+    }
     const damage earlier = found.damage.value_or(damage());
     version_vector all = logged;
     for (const auto& [origin, sequence] : earlier.had) all.raise(origin, sequence);
     found.damage = {whole_vector(found, std::move(all)), lost_track || earlier.may_have_had_more};
-    lost_track |= found.completeness && !found.completeness->caught_up;
+    lost_track |= found.completeness && !found.completeness->caught_up && found.completeness->had.empty();
     found.completeness = completeness();
     if (!lost_track) found.completeness->had = whole_vector(found, std::move(logged));
     found.vector.clear();
