@@ -214,14 +214,15 @@ void database::write_waiting(std::unique_lock<std::mutex>& lock) {
 }
 
 void database::save(std::deque<gossip::storage_write>& writes) {
-  if (!file_ || !file_->untouched()) return begin_anew();
-  std::vector<const gossip::storage_write*> current;  // the others belong to a file that was lost
-  for (const auto& each : writes) {
-    if (each.losses == losses_) current.push_back(&each);
-  }
-  damage_mark::before_writes(folder_.path(), current);
+  if (!file_) begin_anew();
+  std::vector<const gossip::storage_write*> current;
+  for (const auto& each : writes) current.push_back(&each);
+  // Also with a file that is lost, or a late erasure would leave neither an export nor a report.
   if (prepare_) prepare_(*file_, current);
   for (auto& each : writes) each.rollbacks.clear();  // a transaction that fails is repeated
+  if (!file_->untouched()) return begin_anew();
+  std::erase_if(current, [this](const auto* each) { return each->losses != losses_; });  // of a lost file
+  damage_mark::before_writes(folder_.path(), current);
   if (current.empty()) return;
   try {
     file_->write(current);

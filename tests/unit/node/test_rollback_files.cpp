@@ -78,6 +78,20 @@ struct late_erasure {
   std::optional<node> shop{options("shop")};
 };
 
+TEST_CASE("the rollbacks of a write are prepared even if its file is lost") {
+  const testing::folder home;
+  std::atomic<std::size_t> prepared = 0;
+  hearsay::transport::database disk(home.path("data"), 1 << 20, false, [&](const auto&, auto writes) {
+    for (const auto* const each : writes) prepared += each->rollbacks.size();
+  });
+  disk.notify([] {});
+  disk.load([](auto, auto) {});
+  hearsay::transport::record_file::remove(home.path("data/state.sqlite"));
+  disk.write({.erased = {}, .records = {}, .rollbacks = {{"orders", 1}}});
+  REQUIRE(testing::eventually([&] { return disk.confirmed() == 1; }));
+  CHECK(prepared == 1);
+}
+
 TEST_CASE_METHOD(late_erasure, "the status names a rollback file, and an import brings the object back") {
   count();
   SECTION("unopened, after a restart") {
