@@ -283,6 +283,7 @@ gossip::duration runner::loop() {
     if (busy) mail_->notify();
     if (engine_.stopped() || (end && !link_->online() && !engine_.pending())) {
       engine_.flush(now);  // the disk still gets what came after the call of `stop`
+      saver_.finish_checkpoint(engine_);
       return std::clamp(*end - now, {}, gossip::ending::stop_courtesy);
     }
     const instant invitations_end = admission_ ? admission_->next() : instant::max();

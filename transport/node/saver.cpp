@@ -35,6 +35,21 @@ void saver::tick() {
   if (const std::uint64_t losses = disk_->losses(); std::exchange(losses_, losses) != losses) taker_->post();
 }
 
+// No frame arrives meanwhile, so no further copy can make the checkpoint begin again.
+void saver::finish_checkpoint(gossip::engine& engine) {
+  using namespace std::chrono_literals;
+  constexpr auto patience = 200ms;  // with an object that stays locked
+  if (disk_ == nullptr || engine.transferring()) return;
+  for (instant moved = steady_now(); !engine.is_written() && !is_failing();
+       std::this_thread::sleep_for(1ms)) {
+    const std::uint64_t confirmed = disk_->confirmed();
+    engine.stored(steady_now());
+    disk_->hurry();
+    if (disk_->written() != confirmed) moved = steady_now();
+    if (steady_now() > moved + patience) return;
+  }
+}
+
 void saver::save() {
   save_();
   engine_.get(engine_.lock()).require_sent();

@@ -21,8 +21,8 @@ void require_no_lock();
 /// Brings the updates of the program to the disk, for the threads that wait for that. Also owns the callback
 /// that merges the files in `database::found`.
 ///
-/// No thread waits for the disk here while it holds the engine's lock. A found file is removed only after its
-/// records are saved again.
+/// While the node runs, no thread waits for the disk here and holds the engine's lock. A found file is
+/// removed only after its records are saved again.
 class saver {
  public:
   using instant = gossip::instant;
@@ -40,6 +40,8 @@ class saver {
   void take_found(found_by who);
   /// Looks for such files again if the disk has lost its own. For the node's thread.
   void tick();
+  /// Hands the objects to the disk that peers have sent as a whole. For the node's thread, at its end.
+  void finish_checkpoint(gossip::engine& engine);
 
   /// Waits until all earlier updates are on the disk, which must exist. See `node::sync`.
   void save();

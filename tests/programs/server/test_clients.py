@@ -307,3 +307,18 @@ def test_jobs_that_count_do_not_fill_their_space(site):
             job.counters("views").update({f"page/{i}": 1 for i in range(1000)})
             job.sync(2, PATIENCE)
     assert set(server.value("list/1", "views").values()) == {20}
+
+
+@pytest.mark.parametrize("ends", ["close", "leave"])
+def test_a_client_that_ends_right_after_its_download_has_it_offline(site, ends):
+    server = site.server()
+    with site.client(server) as node:
+        for key in range(60):
+            node.map("photos")[str(key)] = os.urandom(25_000).hex()
+        node.sync(2, PATIENCE)
+    node = site.client(server, data_dir=site.folder / "bob")
+    photos = node.map("photos")
+    assert node.catch_up(PATIENCE) and len(photos) == 60
+    getattr(node, ends)()
+    server.stop()
+    assert len(site.client(server, data_dir=site.folder / "bob").map("photos")) == 60
