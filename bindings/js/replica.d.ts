@@ -152,7 +152,7 @@ export interface Space extends Emits<{
    * With a `timeout`, the "TimeoutError" comes early if the space is full, or the right to write is gone.
    */
   sync(options?: Wait): Promise<void>;
-  /** Waits until the storage of this device has the changes so far. */
+  /** Waits until the storage of this device has the changes so far, also those that it has received. */
   keep(options?: Wait): Promise<void>;
   /** Ends the pause before the next attempt to connect, for example after a login. Probes an open connection. */
   reconnect(): void;

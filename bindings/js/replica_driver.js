@@ -69,6 +69,7 @@ export class Driver {
   #has_written = false;  // since the last turn
   #dispatching = false;
   #writing = 0;
+  #entries = { taken: 0, stored: 0 };
   #failures = 0;
   #retry = first_retry;
   #retry_at = 0;
@@ -181,6 +182,18 @@ export class Driver {
     };
   }
 
+  /** Returns a test of whether the storage has what this device has received so far, except a copy that is still arriving. */
+  storing() {
+    let wanted = Infinity;
+    return () => {
+      if (this.ended) return true;
+      const { exports, number } = this.core;
+      // Objects that have arrived as a whole get into an entry only with a checkpoint.
+      if (exports.written(number) || exports.copying(number)) wanted = Math.min(wanted, this.#entries.taken + (exports.has_entry(number) ? 1 : 0));
+      return this.#entries.stored >= wanted;
+    };
+  }
+
   /** Returns a test of whether the server refuses these changes. */
   refusal() {
     const since = performance.now();
@@ -230,10 +243,11 @@ export class Driver {
     if (!exports.has_entry(number) && logged === this.counts.kept) return;
     this.core.call("command", 0, "take_entry");
     ++this.#writing;
-    const failures = this.#failures;
+    const failures = this.#failures, entry = ++this.#entries.taken;
     this.#store.write(...this.#entry).then(() => {
       if (failures !== this.#failures) return;  // it follows an entry that is missing, so nobody can read it
       this.counts.kept = Math.max(this.counts.kept, logged);
+      this.#entries.stored = Math.max(this.#entries.stored, entry);
       [this.#problems.storage, this.#retry] = ["", first_retry];
     }, (error) => {
       const stays_full = this.#retry !== first_retry && (error?.name === "QuotaExceededError" || ["ENOSPC", "EDQUOT"].includes(error?.code));

@@ -158,7 +158,8 @@ class Space extends EventTarget {
     if (ended && !this.status[where]) throw ended;
     const start = JSON.stringify(core.call("start_wait"));
     const checked = where === "kept" ? this.#driver.check_storage() : undefined;
-    const reached = checked ? () => checked() && counts.kept >= wanted : this.#driver.saving();
+    const stored = this.#driver.storing();
+    const reached = checked ? () => stored() && checked() && counts.kept >= wanted : this.#driver.saving();
     const refused = where === "saved" && Number.isFinite(timeout) ? this.#driver.refusal() : () => false;
     await this.#wait(what, () => reached() || refused(), timeout);
     if (where === "saved" && !reached()) throw Object.assign(new Error(`${what}: ${this.status.problem}`), { name: "TimeoutError" });

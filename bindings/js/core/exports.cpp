@@ -169,6 +169,7 @@ HEARSAY_EXPORT("saved") double saved(space_number in) { return static_cast<doubl
 HEARSAY_EXPORT("logged") double logged(space_number in) { return static_cast<double>(space(in).logged()); }
 HEARSAY_EXPORT("has_entry") bool has_entry(space_number in) { return space(in).log().has_changes(); }
 HEARSAY_EXPORT("written") bool is_written(space_number in) { return space(in).engine().is_written(); }
+HEARSAY_EXPORT("copying") bool is_copying(space_number in) { return space(in).engine().transferring(); }
 HEARSAY_EXPORT("complete") bool is_complete(space_number in) {
   return space(in).log().noted.complete || space(in).engine().caught_up();
 }

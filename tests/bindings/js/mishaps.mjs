@@ -70,6 +70,16 @@ test("a process that writes once and ends loses nothing, and two cannot share a 
   assert.match(String((await once(second.stdout, "data"))[0]), /another process or thread uses the folder/);
 });
 
+test("after ready and keep, a device has the space without its server", async (t) => {
+  const [home, hub] = [folder(), await server()], ann = await client(t, hub, "ann");
+  for (let i = 0; i < 30; ++i) ann.map("photos").set(`${i}`, `${i}`.repeat(20_000));
+  await ann.sync();
+  const options = JSON.stringify({ server: hub.url, user: "bob", token: token("bob", "list"), folder: home });
+  await once(script(`const space = await open("list", { ...${options}, WebSocket }); await space.ready(), await space.keep(), process.exit();`), "exit");
+  await hub.kill();
+  assert.equal((await client(t, hub, "bob", { folder: home })).map("photos").get("29"), "29".repeat(20_000));
+});
+
 test("a replica starts offline with what it had, and close does not drop the only copy of a change", async (t) => {
   const [home, hub] = [folder(), await server()];
   const before = await client(t, hub, "ann", { folder: home });
