@@ -60,6 +60,7 @@ class Folder {
   #path; #file; #label;
   #stamp = "";  // of the file, as this process has left it
   #writing = 0;
+  #has_label = false;
   /** @type {fs.FileHandle | undefined} */
   #handle;
   /** @type {import("node:net").Server | undefined} */
@@ -79,8 +80,14 @@ class Folder {
     for (let made = this.#path; first && made.length >= first.length; made = dirname(made)) await sync_names(dirname(made));
     if (process.platform !== "win32") this.#handle = await fs.open(this.#path);
     this.#lock = await lock(this.#path, this.#handle);
-    // A full disk must not keep the space from opening.
-    if (this.#label && !(await label_of(this.#path)).name) await fs.writeFile(join(this.#path, "label"), JSON.stringify(this.#label), { flush: true }).catch(() => {});
+    this.#has_label = false;
+    await this.#write_label().catch(() => {});  // a full disk must not keep the space from opening
+  }
+  /** Without its label, `local_copies` would not list the copy for its user, and nobody would send its changes. */
+  async #write_label() {
+    if (!this.#label || this.#has_label) return;
+    if (!(await label_of(this.#path)).name) await fs.writeFile(join(this.#path, "label"), JSON.stringify(this.#label), { flush: true });
+    this.#has_label = true;
   }
   async #release() {
     this.#lock?.close();
@@ -116,6 +123,7 @@ class Folder {
   /** @type {Folder["write"]} */
   async #save(entry, replaces) {
     await this.#take_again();
+    await this.#write_label();
     // An entry means nothing without those before it. After this error, the next write replaces the file.
     if (!replaces && await stamp_of(this.#file) !== this.#stamp) throw this.#tampered();
     const path = replaces ? `${this.#file}.new` : this.#file;

@@ -7,7 +7,7 @@ import * as fs from "node:fs";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
-import { Forbidden, open } from "hearsay/replica";
+import { Forbidden, local_copies, open } from "hearsay/replica";
 import WebSocket from "ws";
 import { client, events } from "./clients.mjs";
 import { folder, kill, random, scaled, seeds, server, start, token, until } from "./support.mjs";
@@ -78,6 +78,17 @@ test("after ready and keep, a device has the space without its server", async (t
   await once(script(`const space = await open("list", { ...${options}, WebSocket }); await space.ready(), await space.keep(), process.exit();`), "exit");
   await hub.kill();
   assert.equal((await client(t, hub, "bob", { folder: home })).map("photos").get("29"), "29".repeat(20_000));
+});
+
+test("a copy gets its label with its first changes if it could not get it when it was opened", async () => {
+  const home = folder(), options = { folder: home, user: "ann" };
+  await (await open("list", options)).close();
+  const label = file_in(home).replace(/entries$/, "label");
+  fs.rmSync(label), fs.mkdirSync(label);  // fails the write, as a full disk does
+  const space = await open("list", options);
+  fs.rmdirSync(label);
+  space.counter("hits").add(), await space.keep(), await space.close();
+  assert.deepEqual((await local_copies(options)).map((each) => each.name), ["list"]);
 });
 
 test("a replica starts offline with what it had, and close does not drop the only copy of a change", async (t) => {
