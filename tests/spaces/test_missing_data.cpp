@@ -219,6 +219,24 @@ TEST_CASE_METHOD(with_list, "a partner that was away does not end the damage") {
   CHECK(server.core->stats().damaged.size() == 1);
 }
 
+TEST_CASE_METHOD(with_list, "a client waits until a restored server has what it has got from others") {
+  const auto backup = server.disk.all;
+  ann.start();
+  for (std::size_t i = 0; i < 60; ++i) ann.add(item(i, 10'000));
+  REQUIRE(ann.sync(1min));
+  ann.crash();
+  device& bob = joined({"bob"});
+  all.run(1s), bob.crash();
+  server.stop(), server.disk.all = backup, server.start();
+  all.latency = 50ms;
+  bob.start();
+  if (GENERATE(true, false)) REQUIRE(catches_up(bob));
+  bob.add("tea");
+  REQUIRE(bob.sync(1min));
+  bob.crash(), server.crash(), server.start();
+  CHECK(server.stored_items("list").size() == 62);
+}
+
 TEST_CASE_METHOD(with_list, "the status names a limited number of damaged spaces") {
   damage();
   for (int i = 0; i < 110; ++i) {

@@ -267,17 +267,30 @@ void holders::note_delivered(std::span<const version_vector::entry> theirs) {
   }
 }
 
-// A server that was restored from a backup lacks writes that it has confirmed.
+std::vector<version_vector::entry> holders::awaited_batches() const {
+  if (missed_.empty()) return with_.own.last_batches();
+  version_vector all;
+  for (const auto& [origin, sequence] : with_.own.last_batches()) all.raise(origin, sequence);
+  for (const auto& [origin, sequence] : missed_) all.raise(origin, sequence);
+  return {all.entries().begin(), all.entries().end()};
+}
+
+// A server that was restored from a backup lacks writes that it has confirmed. Those of other clients count,
+// too: this client may have their only copy, and its edit of a record shows only together with that record.
 void holders::note_misses(replica_id server, std::span<const version_vector::entry> theirs) {
-  if (std::exchange(records_[server].has_shown_vector, true) || with_.written.origins.empty()) return;
+  if (std::exchange(records_[server].has_shown_vector, true)) return;
   // A fold that is new to this node may stand for the origins that the server leaves out.
   const bool may_omit = std::ranges::any_of(
       theirs, [this](const auto& each) { return each.is_fold() && with_.origins.reached(each.origin) == 0; });
-  const auto is_missing = [&](const version_vector::entry& own) {
-    const auto listed = std::ranges::find(theirs, own.origin, &version_vector::entry::origin);
-    return listed != theirs.end() && listed->sequence < own.sequence && (listed->sequence != 0 || !may_omit);
-  };
-  if (std::ranges::any_of(with_.own.last_batches(), is_missing)) ++with_.written.misses;
+  missed_.clear();
+  for (const auto& [origin, there] : theirs) {
+    const std::uint64_t here = with_.objects.gaps().complete_up_to(origin, with_.versions.at(origin));
+    if (here <= there || (there == 0 && may_omit)) continue;
+    // A reader could wait for ever, since the server takes nothing from it.
+    if (with_.identity.ban() == write_ban::none || std::ranges::count(with_.written.origins, origin) != 0)
+      missed_.push_back({origin, here});
+  }
+  if (!missed_.empty()) ++with_.written.misses;
 }
 
 void holders::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool caught_up) {
