@@ -147,7 +147,10 @@ class folder_copy {
       role_.save();
     } catch (const gossip::storage_error& error) {
       if (role_.core->mail().closed()) throw;
-      flaws.emplace_back(error.what());
+      // The copy comes from the keeper's memory, so it can lack only the updates of this process.
+      role_.core->run([&](const gossip::engine& engine) {
+        if (!engine.is_confirmed()) flaws.emplace_back(error.what());
+      });
     }
     const bool was_damaged = transport::damage_mark::problem(role_.folder()).has_value();
     transport::keeper_note dialled;

@@ -3,6 +3,7 @@
 import contextlib
 import os
 import random
+import resource
 import signal
 import sys
 
@@ -221,3 +222,18 @@ def test_the_owner_of_a_folder_gets_in_beside_root_and_nobody_else(tmp_path):
             visit_as(4712)
         visit_as(4711)
     """)).split() == ["1", "refused", "2"]
+
+
+def test_a_job_that_is_repeated_fails_again_while_the_disk_is_full(tmp_path):
+    folder = tmp_path / "data"
+    with process(*script(tmp_path, """
+        import hearsay, sys
+        node = hearsay.Node(shared_dir=sys.argv[1])
+        node.set("admins").add("eve"), node.sync()
+        print("saved", flush=True), input()
+    """), folder) as keeper:
+        assert line_of(keeper.stdout) == "saved"
+        resource.prlimit(keeper.pid, resource.RLIMIT_FSIZE, (2000, resource.RLIM_INFINITY))  # leaves room for the keeper's note
+        for _ in range(2):
+            with hearsay.Node(shared_dir=folder) as job, pytest.raises(hearsay.StorageError):
+                job.set("admins").discard("eve"), job.sync()

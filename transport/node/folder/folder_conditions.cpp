@@ -30,6 +30,9 @@ condition::progress in_folder::look(gossip::engine& engine, instant now, bool st
     return {.next = std::min(now + seed_pause, *seed_end_)};
   // The keeper may have confirmed the updates in a folder that is gone. It notices that at its next commit.
   if (!call_.has_begun() && folder_.roster().take_replacement()) engine.seal_empty(now);
+  // A job that is repeated after a failure may change nothing, since it sees the keeper's unsaved updates.
+  if (!call_.has_begun() && call_.asks_all() && engine.is_confirmed() && !folder_.is_gone())
+    check_failure(engine);
   const auto keeper = [&] {
     // A failure in the keeper's note may be over, so the keeper gets one chance to answer.
     if (call_.has_begun()) {

@@ -43,6 +43,7 @@ class folder_roll_call {
     return call_->complete;
   }
 
+  bool asks_all() const { return wanted_ == reach::all_processes; }
   /// True if the keeper has been asked.
   bool has_begun() const { return begun_.has_value(); }
   /// True if a look has found that the keeper has saved the updates.
