@@ -116,6 +116,45 @@ void create_tables(sqlite3* db) {
                           spaces_application, spaces_format));
 }
 
+// Copies the spaces that have no record on a damaged page into an empty file.
+void copy_readable(sqlite3* from, const std::string& to) {
+  const sqlite_connection copy = open_database(to, SQLITE_OPEN_READWRITE);
+  execute(copy.get(), "PRAGMA journal_mode = MEMORY; PRAGMA auto_vacuum = INCREMENTAL");
+  create_tables(copy.get());
+  execute(from, "BEGIN");
+  execute(copy.get(), "BEGIN");
+  sql_statement spaces(from, "SELECT id, name, about, change FROM spaces"),
+      key(from, "SELECT key FROM keys WHERE space = ?"),
+      records(from, "SELECT key, value FROM records WHERE space = ?"),
+      put_space(copy.get(), "INSERT OR IGNORE INTO spaces VALUES (?, CAST(? AS TEXT), NULLIF(?, x''), ?)"),
+      put_key(copy.get(), "INSERT OR IGNORE INTO keys VALUES (?, ?)"),
+      put_record(copy.get(), "INSERT OR IGNORE INTO records VALUES (?, ?, ?)");
+  const auto copy_space = [&] {
+    for (sql_statement* const each : {&key, &records, &put_space, &put_key, &put_record})
+      each->bind_number(1, spaces.large_number(0));
+    put_space.bind(2, spaces.column(1)), put_space.bind(3, spaces.column(2));
+    put_space.bind_number(4, spaces.large_number(3)), put_space.next();
+    while (key.next()) put_key.bind(2, key.column(0)), put_key.next();
+    while (records.next())
+      put_record.bind(2, records.column(0)), put_record.bind(3, records.column(1)), put_record.next();
+  };
+  const auto succeeds = [](const auto& step) {
+    try {
+      return step(), true;
+    } catch (const sqlite_error& error) {
+      if (!error.damage()) throw;
+      return false;
+    }
+  };
+  succeeds([&] {
+    while (spaces.next()) {
+      execute(copy.get(), "SAVEPOINT space");
+      execute(copy.get(), succeeds(copy_space) ? "RELEASE space" : "ROLLBACK TO space; RELEASE space");
+    }
+  });
+  execute(copy.get(), "COMMIT");
+}
+
 // Whoever has a cursor of the original of a copy may have seen a newer state of any space.
 void mark_all_as_changed(const std::string& copy) {
   const sqlite_connection db = open_database(copy, SQLITE_OPEN_READWRITE);
@@ -340,9 +379,15 @@ void space_file::copy(const std::string& from, const std::string& to, bool keeps
     const sqlite_connection db = open_database(fs::absolute(from), SQLITE_OPEN_READONLY);
     sqlite3_busy_timeout(db.get(), reader_patience_ms);
     check_format(db.get(), from);
-    sql_statement vacuum(db.get(), "VACUUM INTO ?");
-    vacuum.bind_text(1, draft);
-    vacuum.next();
+    try {
+      sql_statement vacuum(db.get(), "VACUUM INTO ?");
+      vacuum.bind_text(1, draft);
+      vacuum.next();
+    } catch (const sqlite_error& error) {
+      if (!error.damage()) throw;
+      fs::resize_file(draft, 0);
+      copy_readable(db.get(), draft);  // `check_backup` reports the damage
+    }
     mark_all_as_changed(draft);
     open_file::for_appending(draft).sync();
     fs::rename(draft, to);

@@ -3,6 +3,7 @@
 import contextlib
 import glob
 import resource
+import shutil
 import signal
 import socket
 import sqlite3
@@ -344,3 +345,22 @@ def test_the_status_shows_a_page_that_cannot_be_read(site):
     zero_page(server.folder / "spaces.sqlite", page - 1)
     assert server.start().ask("GET", "/spaces/list/1")[0] == 503
     assert "spaces.sqlite is damaged" in server.command("status").stdout
+
+
+def test_a_backup_has_the_spaces_outside_of_an_unreadable_page(site):
+    server = site.server()
+    for number in range(12):
+        with site.client(server, space=f"list/{number}") as node:
+            node.map("notes")["milk"] = "x" * 700
+            node.sync(2, PATIENCE)
+    server.stop()
+    with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file:
+        page, = file.execute("SELECT pageno FROM dbstat WHERE name = 'records' AND pagetype = 'leaf' ORDER BY path DESC").fetchone()
+    zero_page(server.folder / "spaces.sqlite", page - 1)
+    done = server.command("backup", site.folder / "backup")
+    assert done.returncode == 1 and "is written, but can lack any data" in done.stderr
+    shutil.rmtree(server.folder)
+    assert server.command("restore", site.folder / "backup").returncode == 0
+    server.start()
+    assert server.value("list/0", "notes") == {"milk": "x" * 700}
+    assert server.ask("GET", "/spaces/list/11")[0] == 404
