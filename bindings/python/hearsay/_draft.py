@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
-from ._json_values import assignment, members_for, step
+from ._json_values import assignment, is_scalar, members_for, step
 from ._place import DocumentCounter, DocumentText, Operation, Place, kinded
 
 
@@ -109,8 +109,7 @@ class Draft:
             if gone and all(type(each) in (int, float) for each in after + self._before):  # a point wins or loses as a whole
                 yield self._place.operation("assign", **assignment(self._before, after), **self._guard)
                 return
-            for index in [each for each in gone if not isinstance(before[each], dict) or not isinstance(after[each], dict)
-                          or before[each].get("id", 0) == after[each].get("id", 1)]:
+            for index in [each for each in gone if self._stays(before[each], after[each])]:
                 sources[index] = index
                 place, old = self._element(index), before.pop(index)
                 if amount := _amount(old, after[index]):
@@ -129,6 +128,16 @@ class Draft:
                 where = {} if source == -1 else {"seen": [self._names[source][0]]}
                 yield self._place.below(f"/{each}" if where else "/-").operation("insert", **members_for(after[each]), **where)
             waiting = []
+
+    def _stays(self, old: Any, new: Any) -> bool:
+        """Whether a new value goes into the old element at its index, and so ends with a concurrent erase of that.
+
+        That is wrong after `remove` and `append`, which a plain list does not tell from an assignment.
+        """
+        if isinstance(old, dict) and isinstance(new, dict):
+            return bool(old.get("id", 0) == new.get("id", 1))
+        is_cell = str(self._place.path).rpartition("/")[2].startswith("~@") and is_scalar(old) and is_scalar(new)
+        return is_cell or isinstance(old, (DocumentCounter, DocumentText)) or all(type(each) is bool for each in self._before + self.value)
 
     def _sources(self) -> list[int | None]:
         """For each element, its index when it was read. Of equal scalars, one that has kept its index comes first."""

@@ -203,6 +203,15 @@ def test_a_block_erases_and_appends_by_ids(node):
     assert plan["l"] == [{"t": "x", "note": "mine"}, "tea", "tea"]
 
 
+def test_a_block_changes_flags_and_cells_in_place(node):
+    plan = node.document("plan")
+    plan.update(flags=[False, False], rows=[["a", "b"]])
+    with plan.edit() as draft:
+        draft["flags"][0], draft["rows"][0][1] = True, "mine"
+        plan["flags"][0], plan["rows"][0][1] = True, "theirs"
+    assert plan == {"flags": [True, False], "rows": [["a", "mine"]]}
+
+
 @pytest.mark.parametrize("depth", range(3))
 @pytest.mark.parametrize("change", [{"done": True}, {"votes": 6}, {"title": "milk!"}, {"at": {"x": 1}}, {"size": [3, 4]}])
 def test_a_block_brings_back_no_part_of_a_record_that_was_erased_meanwhile(node, depth, change):
