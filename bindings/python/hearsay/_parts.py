@@ -15,6 +15,7 @@ from . import _native
 from ._draft import Draft, ids_in
 from ._json_values import assignment, frozen, members_for, step
 from ._place import DocumentCounter, DocumentText, Operation, Place, kinded
+from ._readings import Reading, any_held, note_overwrite
 
 _MISSING: Any = object()
 
@@ -45,7 +46,7 @@ class Parent:
             classes: dict[str, type[_Container]] = {"map": DocumentMap, "list": DocumentList}
             return self._live.setdefault((place.item, stable.path, kind), classes[kind](stable, self))
         value = (DocumentText if kind == "text" else DocumentCounter)(found["value"])
-        value._origin = stable
+        value._origin, value._reading = stable, Reading(stable.key)
         return value
 
     def _parts_at(self, place: Place) -> list[_Container]:
@@ -55,37 +56,53 @@ class Parent:
         """Makes one update. `members` go into each "set"."""
         operations: list[Operation] = []
         leaving: list[_Container] = []
+        entries: list[object] = []
         for place, value in writes:
             if isinstance(value, _Container) and place.is_same(value._holder):  # `parent[key] += more` has changed it in place
                 continue
-            if isinstance(value, (DocumentText, DocumentCounter)) and place.is_same(value._origin) and value._added is not None:
-                added, value._added = value._added, None
+            if isinstance(value, (DocumentText, DocumentCounter)) and (added := value._take_addition(place)) is not None:
                 counts = isinstance(value, int)
                 operations.append(place.operation("add", by=added) if counts else place.operation("splice", count=0, text=added))
                 continue
             # A scalar would lose against the text or the counter of which another node changes a part meanwhile.
             operations.append(place.operation("set", keep=True, **members_for(value), **members))
-            leaving += self._parts_at(place)
+            note_overwrite(place.key)
+            if parts := self._parts_at(place):
+                leaving += parts
+                entries += value.values() if isinstance(value, dict) else value if isinstance(value, (list, tuple)) else ()
         if operations:
-            with self._leaving(*leaving):
+            with self._leaving(*leaving, entries=entries):
                 writes[0][0].carry_out(operations)
 
     def _erase(self, place: Place, how: str = "erase") -> Any:
+        note_overwrite(place.key)
         with self._leaving(*self._parts_at(place)):
             return place.do(how)
 
     @contextlib.contextmanager
-    def _leaving(self, *parts: _Container) -> Iterator[None]:
-        """Unless the block fails, these parts and all within them keep what they held before it."""
+    def _leaving(self, *parts: _Container, entries: Iterable[object] = ()) -> Iterator[None]:
+        """Unless the block fails, these parts and all within them keep what they held before it.
+
+        A child stays live if it is among the `entries` of the new value, and is still there, as after `x[key] = sorted(x[key])`.
+        """
         leaving, contents = list(parts), []
         for each in leaving:
             leaving += each._live.values()
             with contextlib.suppress(LookupError):  # another node has erased it
                 contents.append((each, each._holder.kinded_copy()))
         yield
-        for each, content in contents:
-            if type(content) in _FORMER and isinstance(each, _Container):
-                each._parent._live.pop((each._holder.item, each._holder.path, "map" if isinstance(each, DocumentMap) else "list"), None)
+        returning = {id(each) for each in entries if isinstance(each, _Container) and any(each._parent is old for old in parts)}
+        staying: set[int] = set()
+        for each, content in contents:  # parents come first
+            key = each._holder.item, each._holder.path, "map" if isinstance(each, DocumentMap) else "list"
+            if id(each._parent) in staying:
+                staying.add(id(each))
+            elif id(each) in returning and each._holds(content):
+                staying.add(id(each))
+                each._parent = self._read(vars(each._parent)["_holder"])
+                each._parent._live[key] = each
+            elif type(content) in _FORMER and isinstance(each, _Container):
+                each._parent._live.pop(key, None)
                 each.__dict__["data"], each.__class__ = content, _FORMER[type(content)]
 
 
@@ -98,6 +115,11 @@ class _Container(Parent):
     @property
     def _typed(self) -> Any:
         return self._holder.kinded_copy()
+
+    def _holds(self, content: object) -> bool:
+        with contextlib.suppress(LookupError):
+            return self == content
+        return False
 
     def copy(self) -> Any:
         """The content at one moment, as plain values."""
@@ -160,6 +182,8 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
 
     def __setitem__(self, key: str, value: object) -> None:
         name = step(key)
+        if any_held() and not isinstance(value, (DocumentText, DocumentCounter)):
+            note_overwrite(self._holder.below(name).key)
         if (self._live and self._parts_at(self._holder.below(name))) or not self._holder.write_scalar(_native.document_set, name, value):
             self._write((self._holder.below(name), value))
 

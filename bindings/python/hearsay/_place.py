@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, SupportsIndex
 
 from . import _native
 from ._json_values import Typed, frozen, is_scalar, step
+from ._readings import Reading
 
 if TYPE_CHECKING:
     from ._shared import Shared
@@ -61,6 +62,10 @@ class Place:
     def kinded_copy(self) -> Any:
         return kinded(self.ask("copy"))
 
+    @property
+    def key(self) -> tuple[object, ...]:
+        return id(self.owner), self.item, self.path
+
     def is_same(self, other: Place | None) -> bool:
         return other is not None and other.owner is self.owner and (other.item, other.path) == (self.item, self.path)
 
@@ -86,8 +91,22 @@ class _Read:
     """A value as it was read. `+` returns another one that remembers what was added, so `parent[key] += more` can send only that."""
 
     _origin: Place | None = None
+    _reading: Reading | None = None  # None after `+=`, which always adds
     _added: Any = None
     _keeps_kind = False  # a sum is a plain value otherwise
+
+    def _take_addition(self, place: Place) -> Any:
+        """What an assignment of this value to a place has to add there, or None."""
+        if self._added is None or not place.is_same(self._origin) or (self._reading and not self._reading.use()):
+            return None
+        added, self._added, self._reading = self._added, None, Reading(place.key)
+        return added
+
+    def __iadd__(self, more: Any) -> Any:
+        made = operator.add(self, more)
+        if isinstance(made, _Read) and self._added is None:
+            made._reading = None
+        return made
 
     def _place(self) -> Place:
         if self._origin is None:
@@ -108,7 +127,7 @@ class DocumentText(_Read, str):
 
     def __add__(self, more: str) -> str:
         made = DocumentText(str(self) + more)
-        made._origin, made._added = self._origin, (self._added or "") + str(more)
+        made._origin, made._reading, made._added = self._origin, self._reading, (self._added or "") + str(more)
         return made
 
     def __reduce__(self) -> Any:
@@ -130,11 +149,14 @@ class DocumentCounter(_Read, int):
         if not isinstance(amount, int):
             return NotImplemented
         made = DocumentCounter(int(self) + int(amount))
-        made._origin, made._added = self._origin, (self._added or 0) + int(amount)
+        made._origin, made._reading, made._added = self._origin, self._reading, (self._added or 0) + int(amount)
         return made
 
     def __sub__(self, amount: Any) -> Any:
         return self + -amount if isinstance(amount, int) else NotImplemented
+
+    def __isub__(self, amount: Any) -> Any:
+        return self.__iadd__(-amount) if isinstance(amount, int) else NotImplemented
 
     def __reduce__(self) -> Any:
         return int, (int(self),)

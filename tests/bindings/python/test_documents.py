@@ -203,6 +203,16 @@ def test_a_block_erases_and_appends_by_ids(node):
     assert plan["l"] == [{"t": "x", "note": "mine"}, "tea", "tea"]
 
 
+@pytest.mark.parametrize("old, new", [("roof", "cellar"), (["roof"], ["cellar"]), ("roof", {"at": "cellar"}), (None, True)])
+def test_what_a_block_appends_outlives_the_element_that_it_has_removed(node, old, new):
+    plan = node.document("plan")
+    plan["jobs"] = ["first", old]
+    with plan.edit() as draft:
+        draft["jobs"].remove(old), draft["jobs"].append(new)
+        plan["jobs"].remove(old)
+    assert plan["jobs"] == ["first", new]
+
+
 def test_a_block_changes_flags_and_cells_in_place(node):
     plan = node.document("plan")
     plan.update(flags=[False, False], rows=[["a", "b"]])
@@ -210,6 +220,38 @@ def test_a_block_changes_flags_and_cells_in_place(node):
         draft["flags"][0], draft["rows"][0][1] = True, "mine"
         plan["flags"][0], plan["rows"][0][1] = True, "theirs"
     assert plan == {"flags": [True, False], "rows": [["a", "mine"]]}
+
+
+@pytest.mark.parametrize("program", [
+    'old = x["text"]; x["text"] = old + " (draft)"; x["text"] = old + " (final)"',
+    'old = x["text"]; x["text"] = ""; x["text"] = old + "!"',
+    'old = x["text"]; del x["text"]; x["text"] = old + "!"',
+    'base = x["count"]\nfor i in range(3): x["count"] = base + i',
+    'base = x["count"]; x["count"] = 50; x["count"] = base - 1',
+    'n = x["count"]; n += 1; x["count"] = n; n -= 3; x["count"] = n',
+    'r = x["list"][0]; tags = r["tags"]; x["list"] = sorted(x["list"], key=lambda e: -e["id"]); r["done"] = True; tags.append(1)',
+    'a, b = x["list"]; x["list"] = [e for e in x["list"] if e["id"] == 2]; a["done"] = b["done"] = True',
+    'r = x["list"][0]; x["list"] = list(x["list"]); del x["list"][0]; x["last"] = r',
+    'r = x["map"]["a"]; x["map"] = {k: v for k, v in x["map"].items() if k == "a"}; r["done"] = True',
+])
+def test_values_that_a_program_holds_behave_as_plain_ones(node, program):
+    plain = {"text": "report", "count": 10, "list": [{"id": 1, "tags": []}, {"id": 2}], "map": {"a": {"n": 1}, "b": {"n": 2}}}
+    plan = node.document("plan")
+    plan.update(plain, text=hearsay.as_text("report"), count=hearsay.as_counter(10))
+    for each in plan, plain:
+        exec(program, {"x": each})
+    assert plan == plain
+
+
+def test_additions_that_overlap_all_count(node):
+    plan = node.document("plan")
+    plan["count"] = hearsay.as_counter(10)
+    first, second = plan["count"], plan["count"]  # as in two tasks that await their amounts
+    plan["count"] = first + 1
+    plan["count"] = second + 1
+    assert plan["count"] == 12
+    plan["count"] -= plan.update(count=100) or 1
+    assert plan["count"] == 99
 
 
 @pytest.mark.parametrize("depth", range(3))
