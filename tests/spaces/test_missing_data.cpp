@@ -230,7 +230,17 @@ TEST_CASE_METHOD(with_list, "a client waits until a restored server has what it 
   server.stop(), server.disk.all = backup, server.start();
   all.latency = 50ms;
   bob.start();
-  if (GENERATE(true, false)) REQUIRE(catches_up(bob));
+  SECTION("at once") {}
+  SECTION("after it has caught up") { REQUIRE(catches_up(bob)); }
+  SECTION("only while it may write") {
+    const auto give = [&](right access) { bob.token.access = access, bob.link->renew_token(all.now); };
+    REQUIRE(catches_up(bob));
+    give(right::read);
+    REQUIRE(all.run(10s, [&] { return bob.engine->ban() != gossip::write_ban::none; }));
+    CHECK(bob.sync(1min));
+    give(right::write);
+    REQUIRE(all.run(10s, [&] { return bob.engine->ban() == gossip::write_ban::none; }));
+  }
   bob.add("tea");
   REQUIRE(bob.sync(1min));
   bob.crash(), server.crash(), server.start();

@@ -44,8 +44,10 @@ sync_facts delivery::facts_of_sync(const sync_terms& terms, const mark* own) con
     is.voters = 2;
     const peer* const server =
         with_.peers.latest([](const peer& each) { return each.attached == role::server; });
-    if (is.saved && server != nullptr)
-      is.others = {{.id = server->id, .holds = with_.holders.holds(server->id, *own)}};
+    if (is.saved && server != nullptr) {
+      const auto holds = [&](const mark& each) { return with_.holders.holds(server->id, each); };
+      is.others = {{.id = server->id, .holds = holds(*own) && holds(with_.holders.missed())}};
+    }
     return is;
   }
   is.abstains = !with_.members.has_vote();
@@ -99,7 +101,7 @@ void delivery::count_copies(sync_wait& of, copy_count& result, instant now) {
   if (!result.others.empty()) with_.waits.confirm(of.own->writes);
   if (is.saved && !result.enough)
     with_.waits.want(of, std::move(verdict.lacking), result.wanted - result.own - result.others.size(),
-                     {&*of.own}, now);
+                     {&*of.own, &with_.holders.missed()}, now);
   if (result.enough && of.start) result.discarded = with_.discards.take(*of.start);
   result.enough &= result.discarded.empty();
 }

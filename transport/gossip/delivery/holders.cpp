@@ -267,12 +267,9 @@ void holders::note_delivered(std::span<const version_vector::entry> theirs) {
   }
 }
 
-std::vector<version_vector::entry> holders::awaited_batches() const {
-  if (missed_.empty()) return with_.own.last_batches();
-  version_vector all;
-  for (const auto& [origin, sequence] : with_.own.last_batches()) all.raise(origin, sequence);
-  for (const auto& [origin, sequence] : missed_) all.raise(origin, sequence);
-  return {all.entries().begin(), all.entries().end()};
+const mark& holders::missed() const {
+  static const auto& none = *new mark{.writes = 1};
+  return with_.identity.ban() == write_ban::none ? missed_ : none;
 }
 
 // A server that was restored from a backup lacks writes that it has confirmed. Those of other clients count,
@@ -282,15 +279,18 @@ void holders::note_misses(replica_id server, std::span<const version_vector::ent
   // A fold that is new to this node may stand for the origins that the server leaves out.
   const bool may_omit = std::ranges::any_of(
       theirs, [this](const auto& each) { return each.is_fold() && with_.origins.reached(each.origin) == 0; });
-  missed_.clear();
+  missed_.batches.clear();
+  bool misses_own = false;
   for (const auto& [origin, there] : theirs) {
     const std::uint64_t here = with_.objects.gaps().complete_up_to(origin, with_.versions.at(origin));
     if (here <= there || (there == 0 && may_omit)) continue;
-    // A reader could wait for ever, since the server takes nothing from it.
-    if (with_.identity.ban() == write_ban::none || std::ranges::count(with_.written.origins, origin) != 0)
-      missed_.push_back({origin, here});
+    // The mark of a wait has the own batches, but not those that the program has written since.
+    const bool is_own =
+        origin == with_.identity.id() || std::ranges::count(with_.written.origins, origin) != 0;
+    misses_own |= is_own;
+    if (!is_own) missed_.batches.push_back({origin, here});
   }
-  if (!missed_.empty()) ++with_.written.misses;
+  if (misses_own || !missed().batches.empty()) ++with_.written.misses;
 }
 
 void holders::on_vector(const peer& from, std::span<const version_vector::entry> theirs, bool caught_up) {

@@ -95,9 +95,9 @@ class holders {
   bool is_folded(const version_vector::entry& batches) const;
   /// The writes up to this `own_writes::number` were in the version vector of some peer.
   std::uint64_t shown() const { return shown_; }
-  /// The batches that a wait for the updates of this node is about: its own ones, and at a client that may
-  /// write, those that its server has lacked when they met.
-  std::vector<version_vector::entry> awaited_batches() const;
+  /// At a client: the batches of others that its server has lacked when they met. Empty while the client may
+  /// not write, since it could wait for ever.
+  const mark& missed() const;
 
   /// Sends the next inquiry to `who` through the peer `via`, or repeats the last one.
   void ask(replica_id who, const peer& via, std::span<const mark* const> marks, instant now);
@@ -154,7 +154,7 @@ class holders {
   std::map<replica_id, record> records_;
   std::uint32_t number_ = 0;  // of the last inquiry
   std::uint64_t shown_ = 1;
-  std::vector<version_vector::entry> missed_;  // by the latest server; see `note_misses`
+  mark missed_{.writes = 1};
   std::set<replica_id> newly_forgotten_,
       forgotten_;  // at the last call of `note_forgotten`, and the last two
 };

@@ -13,10 +13,7 @@ mark_waits::wait mark_waits::begin(instant now) {
     with_.durability.publish(now);
     look_by(now);
   }
-  return {.begun = now,
-          .touches = with_.flushes.touches(),
-          .repeats = with_.written.repeats,
-          .misses = with_.written.misses};
+  return {.begun = now, .touches = with_.flushes.touches(), .repeats = with_.written.repeats};
 }
 
 bool mark_waits::take_mark(wait& of) {
@@ -24,13 +21,12 @@ bool mark_waits::take_mark(wait& of) {
   const bool repeated = std::exchange(of.repeats, with_.written.repeats) != with_.written.repeats;
   // If no peer has taken its tickets, a process writes their last receipts after its last updates.
   const bool bequeathed = std::exchange(of.bequeathing, with_.succession.is_ending()) && !of.bequeathing;
-  const bool missed = std::exchange(of.misses, with_.written.misses) != with_.written.misses;
-  if (repeated || missed || (bequeathed && of.own && of.own->writes != with_.written.number)) {
+  if (repeated || (bequeathed && of.own && of.own->writes != with_.written.number)) {
     of.own.reset();
     of.touches = with_.flushes.touches();
   }
   if (!of.own && with_.flushes.has_flushed(of.touches))
-    of.own = {with_.holders.awaited_batches(), with_.written.number};
+    of.own = {with_.own.last_batches(), with_.written.number};
   return of.own.has_value();
 }
 

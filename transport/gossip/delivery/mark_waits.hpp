@@ -51,7 +51,6 @@ class mark_waits {
     instant begun{0};
     std::uint64_t touches = 0;  ///< see `flush_queue::has_flushed`
     std::uint64_t repeats = 0;  ///< see `own_writes`
-    std::uint64_t misses = 0;   ///< likewise
     std::optional<mark> own{};  ///< nothing until the updates are in batches
     bool bequeathing = false;   ///< `succession::is_ending` at the last look
   };
