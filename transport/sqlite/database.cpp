@@ -71,8 +71,8 @@ void database::load(const reader& take) {
     if (!error.damage()) throw;
     file_.reset();
     try {
-      damage_mark::create(folder_.path());  // a crash can leave no database at all
       record_file::rebuild(path_);
+      damage_mark::create(folder_.path());
     } catch (const std::exception& failed) {
       throw std::runtime_error(fmt::format("the data in {} are damaged, and cannot be repaired: {}",
                                            folder_.path(), failed.what()));

@@ -291,6 +291,15 @@ TEST_CASE("the next process finishes a rebuild that a crash has interrupted", "[
   CHECK_FALSE(fs::exists(file.string() + ".rebuilt"));
 }
 
+TEST_CASE("a rebuild that fails leaves no mark, which the next one would take for an earlier damage",
+          "[data_dir]") {
+  home here;
+  lose_words(here);
+  fs::create_directories(here.path / "data" / "state.sqlite.new" / "in the way");
+  CHECK_THROWS_WITH(hearsay::node(here.options()), Catch::Contains("cannot be repaired"));
+  CHECK_FALSE(is_marked(here));
+}
+
 TEST_CASE("a damaged byte in the write-ahead log is reported, and an interrupted write is not",
           "[data_dir]") {
   home here;
