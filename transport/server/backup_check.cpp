@@ -34,7 +34,8 @@ void check_backup(const std::string& original, const std::string& file) {
   constexpr std::size_t most_named = 10;
   if (!space_file::is_intact(original))
     throw std::runtime_error(
-        fmt::format("{} is written, but can lack any data, because {} is damaged. Keep your earlier backups",
+        fmt::format("{} is written, but can lack any data, including revocations, deletions and moves, "
+                    "because {} is damaged. Keep your earlier backups",
                     file, original));
   space_file backup(std::filesystem::absolute(file), false);
   std::vector<std::string> named;

@@ -116,13 +116,13 @@ void create_tables(sqlite3* db) {
                           spaces_application, spaces_format));
 }
 
-// Copies the spaces that have no record on a damaged page into an empty file.
+// Copies the spaces that have no record on a damaged page into an empty file. Its table `incomplete` says so.
 void copy_readable(sqlite3* from, const std::string& to) {
   const sqlite_connection copy = open_database(to, SQLITE_OPEN_READWRITE);
   execute(copy.get(), "PRAGMA journal_mode = MEMORY; PRAGMA auto_vacuum = INCREMENTAL");
   create_tables(copy.get());
   execute(from, "BEGIN");
-  execute(copy.get(), "BEGIN");
+  execute(copy.get(), "BEGIN; CREATE TABLE incomplete (unused)");
   sql_statement spaces(from, "SELECT id, name, about, change FROM spaces"),
       key(from, "SELECT key FROM keys WHERE space = ?"),
       records(from, "SELECT key, value FROM records WHERE space = ?"),
@@ -349,7 +349,8 @@ bool space_file::is_intact(const std::string& path) try {
   if (write_ahead_log::damaged(path)) return false;
   const sqlite_connection db = open_database(std::filesystem::absolute(path), SQLITE_OPEN_READONLY);
   sqlite3_busy_timeout(db.get(), reader_patience_ms);
-  return number(db.get(), "SELECT integrity_check = 'ok' FROM pragma_integrity_check") != 0;
+  return number(db.get(), "SELECT integrity_check = 'ok' FROM pragma_integrity_check") != 0 &&
+         number(db.get(), "SELECT count(*) FROM sqlite_master WHERE name = 'incomplete'") == 0;
 } catch (const sqlite_error& error) {
   if (!error.damage()) throw;
   return false;
@@ -383,6 +384,8 @@ void space_file::copy(const std::string& from, const std::string& to, bool keeps
       sql_statement vacuum(db.get(), "VACUUM INTO ?");
       vacuum.bind_text(1, draft);
       vacuum.next();
+      execute(open_database(draft, SQLITE_OPEN_READWRITE).get(),
+              "PRAGMA journal_mode = OFF; DROP TABLE IF EXISTS incomplete");
     } catch (const sqlite_error& error) {
       if (!error.damage()) throw;
       fs::resize_file(draft, 0);

@@ -360,7 +360,8 @@ def test_a_backup_has_the_spaces_outside_of_an_unreadable_page(site):
     done = server.command("backup", site.folder / "backup")
     assert done.returncode == 1 and "is written, but can lack any data" in done.stderr
     shutil.rmtree(server.folder)
-    assert server.command("restore", site.folder / "backup").returncode == 0
-    server.start()
+    done = server.command("restore", site.folder / "backup")
+    assert done.returncode == 1 and "is written, but can lack any data, including revocations" in done.stderr
+    assert server.start().command("backup", site.folder / "later").returncode == 0
     assert server.value("list/0", "notes") == {"milk": "x" * 700}
     assert server.ask("GET", "/spaces/list/11")[0] == 404
