@@ -30,8 +30,9 @@ void saver::start() {
   taker_ = out_.add_listener({}, [this] { take_found(found_by::this_process); });
 }
 
-void saver::tick() {
+void saver::tick(const gossip::engine& engine) {
   if (disk_ == nullptr) return;
+  has_copy_ = engine.transferring() || (has_copy_ && !engine.is_written());
   if (const std::uint64_t losses = disk_->losses(); std::exchange(losses_, losses) != losses) taker_->post();
 }
 
@@ -39,7 +40,7 @@ void saver::tick() {
 void saver::finish_checkpoint(gossip::engine& engine) {
   using namespace std::chrono_literals;
   constexpr auto patience = 200ms;  // with an object that stays locked
-  if (disk_ == nullptr || engine.transferring()) return;
+  if (!has_copy_ || engine.transferring()) return;
   for (instant moved = steady_now(); !engine.is_written() && !is_failing();
        std::this_thread::sleep_for(1ms)) {
     const std::uint64_t confirmed = disk_->confirmed();
