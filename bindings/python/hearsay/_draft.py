@@ -105,11 +105,14 @@ class Draft:
                 yield from self._parts[index]._changes()
         gone = sorted(set(range(len(self._before))) - set(kept))
         before = {index: self._parts[index]._original() if index in self._parts else self._before[index] for index in gone}
+        guard: Operation = {}
         if len(after) == len(self._before) and all(each in (None, index) for index, each in enumerate(sources)):
+            guard = {"only_if": {self._place.path: "list"}}  # like other assignments, these go with an erased record
             if gone and all(type(each) in (int, float) for each in after + self._before):  # a point wins or loses as a whole
                 yield self._place.operation("assign", **assignment(self._before, after), **self._guard)
                 return
-            for index in [each for each in gone if self._stays(before[each], after[each])]:
+            are_flags = all(type(each) is bool for each in self._before + after)
+            for index in [each for each in gone if are_flags or self._stays(before[each], after[each])]:
                 sources[index] = index
                 place, old = self._element(index), before.pop(index)
                 if amount := _amount(old, after[index]):
@@ -126,7 +129,7 @@ class Draft:
                 continue
             for each in waiting:
                 where = {} if source == -1 else {"seen": [self._names[source][0]]}
-                yield self._place.below(f"/{each}" if where else "/-").operation("insert", **members_for(after[each]), **where)
+                yield self._place.below(f"/{each}" if where else "/-").operation("insert", **members_for(after[each]), **where, **guard)
             waiting = []
 
     def _stays(self, old: Any, new: Any) -> bool:
@@ -137,7 +140,7 @@ class Draft:
         if isinstance(old, dict) and isinstance(new, dict):
             return bool(old.get("id", 0) == new.get("id", 1))
         is_cell = str(self._place.path).rpartition("/")[2].startswith("~@") and is_scalar(old) and is_scalar(new)
-        return is_cell or isinstance(old, (DocumentCounter, DocumentText)) or all(type(each) is bool for each in self._before + self.value)
+        return is_cell or isinstance(old, (DocumentCounter, DocumentText))
 
     def _sources(self) -> list[int | None]:
         """For each element, its index when it was read. Of equal scalars, one that has kept its index comes first."""

@@ -69,7 +69,10 @@ class Parent:
             note_overwrite(place.key)
             if parts := self._parts_at(place):
                 leaving += parts
-                entries += value.values() if isinstance(value, dict) else value if isinstance(value, (list, tuple)) else ()
+                if isinstance(value, dict):
+                    entries += [each for key, each in value.items() if place.below(step(key)).is_same(getattr(each, "_holder", None))]
+                elif isinstance(value, (list, tuple)):
+                    entries += value
         if operations:
             with self._leaving(*leaving, entries=entries):
                 writes[0][0].carry_out(operations)

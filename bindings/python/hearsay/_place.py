@@ -91,7 +91,7 @@ class _Read:
     """A value as it was read. `+` returns another one that remembers what was added, so `parent[key] += more` can send only that."""
 
     _origin: Place | None = None
-    _reading: Reading | None = None  # None after `+=`, which always adds
+    _reading: Reading | None = None
     _added: Any = None
     _keeps_kind = False  # a sum is a plain value otherwise
 
@@ -105,7 +105,7 @@ class _Read:
     def __iadd__(self, more: Any) -> Any:
         made = operator.add(self, more)
         if isinstance(made, _Read) and self._added is None:
-            made._reading = None
+            made._reading = Reading(None)  # `parent[key] += more` adds, whatever happens while `more` is computed
         return made
 
     def _place(self) -> Place:

@@ -213,6 +213,15 @@ def test_what_a_block_appends_outlives_the_element_that_it_has_removed(node, old
     assert plan["jobs"] == ["first", new]
 
 
+def test_a_block_drops_an_assignment_to_the_list_of_an_erased_record(node):
+    plan = node.document("plan")
+    plan["records"] = [{"tags": ["a"]}]
+    with plan.edit() as draft:
+        draft["records"][0]["tags"][0], draft["note"] = "b", "kept"
+        del plan["records"][0]
+    assert plan == {"records": [], "note": "kept"}
+
+
 def test_a_block_changes_flags_and_cells_in_place(node):
     plan = node.document("plan")
     plan.update(flags=[False, False], rows=[["a", "b"]])
@@ -226,6 +235,8 @@ def test_a_block_changes_flags_and_cells_in_place(node):
     'old = x["text"]; x["text"] = old + " (draft)"; x["text"] = old + " (final)"',
     'old = x["text"]; x["text"] = ""; x["text"] = old + "!"',
     'old = x["text"]; del x["text"]; x["text"] = old + "!"',
+    'old = x["text"]; old += "a"; x["text"] = old + "1"; x["text"] = old + "2"',
+    'r = x["map"]["a"]; x["map"] = {"a": {"n": 1}, "b": r}; r["done"] = True; x["map"].pop("b")',
     'base = x["count"]\nfor i in range(3): x["count"] = base + i',
     'base = x["count"]; x["count"] = 50; x["count"] = base - 1',
     'n = x["count"]; n += 1; x["count"] = n; n -= 3; x["count"] = n',
