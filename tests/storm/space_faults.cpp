@@ -192,6 +192,33 @@ void spaces::damage() {
   settle();
 }
 
+// One client is left with what another one has written since the backup. It logs out after a sync.
+void spaces::restore_beside_one_client() {
+  process &writer = processes.front(), &holder = processes.at(1);
+  const std::vector<server*> homes = servers_of(holder.space);
+  const server_backup before = back_up(*homes.front());
+  for (int key = 0; key < 20; ++key) {  // so that the writes take longer than a confirmation
+    handle(*writer.node, kind::map, "ballast", now())
+        .apply({{"do", "set"}, {"key", std::to_string(key)}, {"value", std::string(4'000, '.')}}, now());
+    run(100ms);
+  }
+  for (subject* each : subjects_of(writer.space)) write(writer, *each);
+  settle();
+  for (const subject* each : subjects_of(holder.space))
+    judge.settle(each->label(), read(holder, *each), {holder.disk}, {holder.disk});
+  for (process& each : processes) each.space == holder.space&&& each != &holder ? wipe(each) : kill(each);
+  for (server* each : homes) replace(*each, before);
+  note(holder.name, "has the only copy of received writes");
+  start(holder);
+  run(30s, [&] { return holder.node->caught_up(); });
+  const moment call = judge.now();
+  if (sync(holder, 2)) {
+    judge.hand_over(holder.disk, call, {connected_.at(holder.number)});
+    wipe(holder);
+  }
+  settle();
+}
+
 void spaces::end_log(process& user) {
   for (int left = 20; left > 0; --left) {
     handle(*user.node, kind::map, "ballast", now())
@@ -234,6 +261,7 @@ void spaces::operate(const std::function<void()>& meanwhile) {
   if (destroys && servers.size() > 2 && moved_.empty() && draw.one_in(4)) copy_beside_early_write();
   if (servers.size() > 2 && moved_.empty() && draw.one_in(6)) correct_fast_follower();
   if (servers.size() > 2 && moved_.empty() && draw.one_in(4)) return_after_a_day(meanwhile);
+  if (destroys && moved_.empty() && draw.one_in(6)) restore_beside_one_client();
   const std::string space = draw.any_of(names);
   const std::vector<server*> homes = servers_of(space);
   switch (draw.below(destroys ? 8 : 3)) {

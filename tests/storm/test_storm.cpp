@@ -89,7 +89,8 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
   demand("spaces", {"deletes a space", "moves a space", "moves a second space", "frames between tabs",
                     "has a damaged record", "returns", "continued writer ids", "is frozen", "refused waits",
                     "becomes a reader", "gets a copied folder", "leaves its page", "shares its socket",
-                    "has its clock set", "returns after a day", "have a fast clock"});
+                    "has its clock set", "returns after a day", "have a fast clock",
+                    "has the only copy of received writes"});
   if (seeds.size() >= 1000)
     demand("spaces", {"full spaces", "is ahead in a move", "follows with a fast clock",
                       "copies with a slow clock", "copies an early write"});
