@@ -4,8 +4,6 @@ if(NOT TARGET hearsay::dynamic)
 endif()
 hearsay_glob(sources ${CMAKE_CURRENT_SOURCE_DIR}/*.cpp)
 hearsay_add_test(storm OPTIMIZED BY_SOURCE SOURCES ${sources} LIBS hearsay::dynamic spaces_world)
-if(HEARSAY_TEST_ALL AND NOT HEARSAY_TEST_CI)
-  set_tests_properties(storm.storm PROPERTIES PROCESSORS 4) # it computes for ten minutes
-elseif(HEARSAY_TEST_CI)
-  set_tests_properties(storm.storm PROPERTIES PROCESSORS 3) # with a third of a core, it would come close to its time limit
+if(HEARSAY_TEST_ALL OR HEARSAY_TEST_CI)
+  set_tests_properties(storm.storm PROPERTIES PROCESSORS 4) # with half a core, it would come close to its time limit
 endif()
