@@ -230,7 +230,7 @@ TEST_CASE_METHOD(with_list, "a client waits until a restored server has what it 
   server.stop(), server.disk.all = backup, server.start();
   all.latency = 50ms;
   bob.start();
-  SECTION("at once") {}
+  SECTION("at once") { REQUIRE_FALSE(bob.engine->caught_up()); }
   SECTION("after it has caught up") { REQUIRE(catches_up(bob)); }
   SECTION("only while it may write") {
     const auto give = [&](right access) { bob.token.access = access, bob.link->renew_token(all.now); };
