@@ -27,7 +27,7 @@ class saver {
  public:
   using instant = gossip::instant;
 
-  /// Who has set a file aside.
+  /// Says whether this process or an earlier one has renamed a file of `database::found`.
   enum class found_by : std::uint8_t { earlier_process, this_process };
 
   /// `disk` is null without `node_options::data_dir`. Keeps references to all arguments.
