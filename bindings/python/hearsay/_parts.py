@@ -151,6 +151,7 @@ class _Container(Parent):
 
     def _replace(self, value: object) -> None:
         members = members_for(value)
+        note_overwrite(self._holder.key)
         with self._leaving(*self._live.values()):
             self._holder.do("set", **members)
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, SupportsIndex
 
 from . import _native
 from ._json_values import Typed, frozen, is_scalar, step
-from ._readings import Reading
+from ._readings import Key, Reading
 
 if TYPE_CHECKING:
     from ._shared import Shared
@@ -63,8 +63,8 @@ class Place:
         return kinded(self.ask("copy"))
 
     @property
-    def key(self) -> tuple[object, ...]:
-        return id(self.owner), self.item, self.path
+    def key(self) -> Key:
+        return id(self.owner), self.item, self.path or ""
 
     def is_same(self, other: Place | None) -> bool:
         return other is not None and other.owner is self.owner and (other.item, other.path) == (self.item, self.path)
