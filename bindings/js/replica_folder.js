@@ -99,6 +99,8 @@ class Folder {
     await this.#take();
     this.#stamp = await stamp_of(this.#file);
     this.entries = await fs.readFile(this.#file).catch((error) => (error.code === "ENOENT" ? this.entries : Promise.reject(error)));
+    // The file is created with its first entry. So an empty one is damaged, and the module reports that for an entry that is cut off.
+    if (size_in(this.#stamp) === 0) this.entries = new Uint8Array(1);
   }
 
   /** The next write replaces the file. */

@@ -12,6 +12,7 @@
 
 #include <hearsay/wire.hpp>
 
+#include "transport/sqlite/creation_mark.hpp"
 #include "transport/sqlite/write_ahead_log.hpp"
 #include "transport/system/file.hpp"
 
@@ -192,13 +193,17 @@ struct space_file::statements {
 
 space_file::space_file(std::string path, bool writes) : path_(std::move(path)) {
   if (sodium_init() < 0) throw std::runtime_error("libsodium cannot start");
-  if (const int made = writes ? create_file(path_, O_RDWR) : -1; made >= 0) ::close(made);
+  if (writes) creation_mark::create_with_database(path_);
   db_ = open_database(path_, writes ? SQLITE_OPEN_READWRITE : SQLITE_OPEN_READONLY);
   sqlite3* const db = db_.get();
   sqlite3_busy_timeout(db, reader_patience_ms);
-  if (writes && number(db, "SELECT count(*) FROM sqlite_master") == 0) create_tables(db);
+  if (writes && number(db, "SELECT count(*) FROM sqlite_master") == 0) {
+    if (!creation_mark::exists(path_)) throw sqlite_error(nullptr, SQLITE_CORRUPT);
+    create_tables(db);
+  }
   check_format(db, path_);
   if (writes) {
+    creation_mark::remove(path_);
     execute(db,
             "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON; "
             "PRAGMA journal_size_limit = 16777216");

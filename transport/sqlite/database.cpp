@@ -12,6 +12,7 @@
 #include <system_error>
 #include <utility>
 
+#include "transport/sqlite/creation_mark.hpp"
 #include "transport/sqlite/damage_mark.hpp"
 #include "transport/sqlite/write_ahead_log.hpp"
 #include "transport/system/system.hpp"
@@ -249,7 +250,7 @@ void database::begin_anew() {
 
 // Opens the file. If that fails, it leaves no new one behind.
 void database::open() {
-  const bool fresh = !fs::exists(path_) || fs::file_size(path_) == 0;
+  const bool fresh = !fs::exists(path_) || (fs::file_size(path_) == 0 && creation_mark::exists(path_));
   if (fresh && write_ahead_log::damaged(path_)) throw sqlite_error(nullptr, SQLITE_CORRUPT);
   if (::access(fresh ? folder_.path().c_str() : path_.c_str(), R_OK | W_OK) != 0)
     throw std::runtime_error(fmt::format("cannot write {}: {}. It has to belong to the user of this process",

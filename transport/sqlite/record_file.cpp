@@ -1,10 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/sqlite/record_file.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <array>
@@ -13,9 +10,9 @@
 
 #include <hearsay/wire/frame.hpp>
 
+#include "transport/sqlite/creation_mark.hpp"
 #include "transport/sqlite/write_ahead_log.hpp"
 #include "transport/system/calls.hpp"
-#include "transport/system/file.hpp"
 
 namespace hearsay::transport {
 namespace {
@@ -23,7 +20,8 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr int format_version = 1;
-constexpr std::array<const char*, 4> file_ends{"", "-wal", "-journal", "-shm"};  // of a file and its logs
+// The ends of the names of a file, and of those that belong to it.
+constexpr std::array<const char*, 5> file_ends{"", "-wal", "-journal", "-shm", creation_mark::name_end};
 constexpr const char* rebuilt_end = ".rebuilt";  // of a whole copy that has yet to replace its original
 constexpr int application = 0x68656172;          // "hear", so that `file` recognizes the database
 
@@ -65,10 +63,8 @@ const std::string& check_log(const std::string& path) {
   return path;
 }
 
-// Creates a file that only this user can read, also in a folder that others can enter. Its logs get the same
-// mode.
 const std::string& create(const std::string& path) {
-  if (const int made = create_file(path, O_RDWR); made >= 0) ::close(made);
+  creation_mark::create_with_database(path);
   return path;
 }
 
@@ -88,6 +84,7 @@ record_file::record_file(std::string path)
   sqlite3* const db = db_.get();
   execute(db, "PRAGMA locking_mode = EXCLUSIVE");  // until the process ends, however that happens
   const int version = number(db, "PRAGMA user_version");
+  if (version == 0 && !creation_mark::exists(path_)) throw sqlite_error(nullptr, SQLITE_CORRUPT);
   if (version == 0) execute(db, "PRAGMA auto_vacuum = INCREMENTAL");  // writes something each time
   execute(db, "PRAGMA journal_mode = WAL");
   execute(db, "PRAGMA synchronous = FULL");
@@ -101,6 +98,7 @@ record_file::record_file(std::string path)
   execute(db, "BEGIN IMMEDIATE");      // from now on, the file is locked
   if (version == 0) create_table(db);  // a full disk can still be read
   execute(db, "COMMIT");
+  creation_mark::remove(path_);
   overwrites_ = number(db, "PRAGMA secure_delete") != 0;
   prepared_ = std::make_unique<statements>(db);
   last_ = seen();

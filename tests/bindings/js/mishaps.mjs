@@ -139,6 +139,8 @@ test("a torn entry, damage and a removed folder lose no more than they must", as
   const middle = 24 + whole.readUInt32LE(8);  // the header of the second entry
   fs.writeFileSync(file_in(home), Buffer.from(whole).fill(0, middle, middle + 24));
   assert.equal((await hits(0))[1], 1);
+  fs.truncateSync(file_in(home));
+  assert.deepEqual([await hits(1), await hits(0)], [[1, 1], [1, 0]]);
   fs.rmSync(file_in(home));
 
   const space = await open("list", { folder: home });

@@ -338,6 +338,16 @@ def test_a_server_refuses_a_damaged_log_and_its_backup_says_so(site, page):
     assert done.returncode == 1 and "is damaged" in done.stderr
 
 
+def test_a_server_takes_an_empty_database_for_a_new_one_only_if_it_was_creating_it(site):
+    server = stopped_with_notes(site)
+    (server.folder / "spaces.sqlite").write_bytes(b"")
+    done = server.command("--dev", "--listen", f"127.0.0.1:{free_port()}")
+    assert done.returncode == 1 and "restore a backup" in done.stderr
+    (server.folder / "spaces.sqlite-unfinished").touch()
+    assert server.start().ask("GET", "/spaces")[1]["spaces"] == []
+    assert not (server.folder / "spaces.sqlite-unfinished").exists()
+
+
 def test_the_status_shows_a_page_that_cannot_be_read(site):
     server = stopped_with_notes(site)
     with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file:

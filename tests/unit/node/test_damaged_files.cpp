@@ -165,6 +165,23 @@ TEST_CASE("lost records fail the health and the exports until a peer or an opera
   CHECK_FALSE(hearsay::gossip::records::read(accepted).damage);  // or no later damage could be repaired
 }
 
+TEST_CASE("a database without content counts as damaged, unless its creation was interrupted", "[data_dir]") {
+  const bool has_header = GENERATE(false, true), is_interrupted = GENERATE(false, true);
+  CAPTURE(has_header, is_interrupted);
+  home here;
+  const fs::path file = here.path / "data" / "state.sqlite", mark = file.string() + "-unfinished";
+  {
+    const hearsay::node first(here.options());
+    if (has_header) fs::copy_file(file, here.path / "copy");  // its records are still in the log
+  }
+  has_header ? fs::rename(here.path / "copy", file) : fs::resize_file(file, 0);
+  if (is_interrupted) std::ofstream(mark).close();
+  hearsay::node node(here.options());
+  add(node, "fig"), node.sync();
+  CHECK(is_marked(here) != is_interrupted);
+  CHECK_FALSE(fs::exists(mark));
+}
+
 TEST_CASE("a member with lost records fails to leave for good", "[data_dir]") {
   home here;
   lose_words(here);
