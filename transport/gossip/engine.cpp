@@ -156,7 +156,11 @@ wire::fault engine::receive(std::span<const std::byte> bytes, instant now,
   return parts_->dispatcher.receive(bytes, now, from, how);
 }
 
-void engine::stored(instant now) { parts_->housekeeping.stored(now); }
+void engine::stored(instant now) {
+  // No checkpoint runs during a comparison, and only a checkpoint saves what that has brought so far.
+  if (stopped()) parts_->comparison.stop();
+  parts_->housekeeping.stored(now);
+}
 
 void engine::tick(instant now) {
   parts_->accepted.tick(now);
@@ -489,8 +493,10 @@ bool engine::is_confirmed() const {
 
 bool engine::is_written() const {
   const auto& records = parts_->ledger.recorder;
-  return !pending() && !transferring() &&
-         (!records || (!records->running() && records->has_written(records->copies())));
+  if (pending() || transferring()) return false;
+  if (!records) return true;
+  // Any other checkpoint only saves room, and an engine that stops leaves that to the next process.
+  return records->has_written(records->copies()) && (!records->running() || parts_->ending.is_stopping());
 }
 
 bool engine::has_caught_up_with(const std::string& endpoint) const {

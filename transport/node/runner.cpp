@@ -271,7 +271,7 @@ gossip::duration runner::loop() {
       busy |= engine_.caught_up() != was_caught_up;
       busy |= engine_.stats().changes != changes;
     }
-    saver_.tick(engine_);
+    saver_.tick();
     engine_.self().time().wall();  // read regularly, to notice the end of a clock jump
     clock_note_.update(engine_.self().time());
     pump_.apply_keys(now);

@@ -30,9 +30,8 @@ void saver::start() {
   taker_ = out_.add_listener({}, [this] { take_found(found_by::this_process); });
 }
 
-void saver::tick(const gossip::engine& engine) {
+void saver::tick() {
   if (disk_ == nullptr) return;
-  has_copy_ = engine.transferring() || (has_copy_ && !engine.is_written());
   if (const std::uint64_t losses = disk_->losses(); std::exchange(losses_, losses) != losses) taker_->post();
 }
 
@@ -40,7 +39,7 @@ void saver::tick(const gossip::engine& engine) {
 void saver::finish_checkpoint(gossip::engine& engine) {
   using namespace std::chrono_literals;
   constexpr auto patience = 200ms;  // with an object that stays locked
-  if (!has_copy_ || engine.transferring()) return;
+  if (disk_ == nullptr) return;
   for (instant moved = steady_now(); !engine.is_written() && !is_failing();
        std::this_thread::sleep_for(1ms)) {
     const std::uint64_t confirmed = disk_->confirmed();

@@ -38,8 +38,8 @@ class saver {
   void start();
   /// Merges the files that had to make room for the one that the disk uses now. Not for the node's thread.
   void take_found(found_by who);
-  /// Looks for such files again if the disk has lost its own, and notices copies. For the node's thread.
-  void tick(const gossip::engine& engine);
+  /// Looks for such files again if the disk has lost its own. For the node's thread.
+  void tick();
   /// Hands the objects to the disk that peers have sent as a whole. For the node's thread, at its end.
   void finish_checkpoint(gossip::engine& engine);
 
@@ -64,7 +64,6 @@ class saver {
   std::mutex taking_;
   std::shared_ptr<detail::callback> taker_;  // calls `take_found`
   std::uint64_t losses_ = 0;                 // of the disk, when it was called last
-  bool has_copy_ = false;  // true if a comparison may have brought objects that the disk has not got
 };
 
 }  // namespace hearsay::transport

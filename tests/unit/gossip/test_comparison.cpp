@@ -153,6 +153,37 @@ TEST_CASE("a copy of a large map that was cut off is dropped, and made again by 
   CHECK(size() == 100'000);
 }
 
+TEST_CASE("a node that stops within a comparison saves the objects that it has got so far") {
+  network net(1, {.latency_min = 5ms, .latency_max = 5ms, .bytes_per_second = 1'000'000});
+  net.use_disks(1ms);
+  auto options = network::defaults(2);
+  options.log_bytes = 1'000;
+  for (int i = 0; i < 2; ++i) net.add(options);
+  net.crash(1);
+  constexpr std::size_t count = 100;
+  const auto fill = [](names& all, auto& me) { return all.add(me, std::string(50'000, 'x')); };
+  for (std::size_t i = 0; i < count; ++i)
+    net[0].update(net[0].open<names>(std::to_string(i)), fill, net.now());
+  net.run_for(1s);
+  const auto filled = [&] {
+    std::size_t sum = 0;
+    for (std::size_t i = 0; i < count; ++i)
+      sum += net[1].open<names>(std::to_string(i))->read([](const names& all) { return all.size(); });
+    return sum;
+  };
+  net.restart_with_data(1, options);
+  REQUIRE(net.run_until(net.now() + 1min, [&] { return filled() != 0; }));
+  net.pause(0);
+  net[1].stop(0s, net.now());
+  REQUIRE(net.run_until(net.now() + 1s, [&] { return net[1].stopped(); }));
+  const std::size_t shown = filled();
+  REQUIRE(shown < count);
+  for (int turn = 0; turn < 100; ++turn, net.run_for(2ms)) net[1].stored(net.now());
+  CHECK(net[1].is_written());
+  net.restart_with_data(1, options);
+  CHECK(filled() == shown);
+}
+
 TEST_CASE("requests for the rest of a backlog do not distort the round-trip time") {
   sim::cluster net(1, {.latency_min = 1ms, .latency_max = 1ms});
   net.add(sim::ring(2));

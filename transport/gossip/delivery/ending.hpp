@@ -66,6 +66,9 @@ class ending {
 
   explicit ending(const needs& with) : with_(with) {}
 
+  /// True once `stop` was called.
+  bool is_stopping() const { return stop_.has_value(); }
+
   /// @name See the functions of `engine` with the same names.
   /// @{
   void leave(instant now);
