@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 // The classes for all objects of a space except texts and documents. replica.d.ts describes them.
+import { lifetime_in } from "./lifetime.js";
 import { assign, copy, creation, replacement } from "./replica_copies.js";
 import { json_of, position, request_json, string, whole_key } from "./replica_module.js";
 import { TreeValue } from "./replica_tree_value.js";
@@ -145,7 +146,7 @@ export class Counters extends Keyed {
   /** @param {string} key */
   get(key) { return this.at(key) ?? 0; }
   /** @param {string} key @param {{ lifetime?: number }} [options] */
-  add(key, by = 1, options) { this.carry_out({ do: "add", key, by, lifetime: options?.lifetime }); }
+  add(key, by = 1, options) { this.carry_out({ do: "add", key, by, lifetime: lifetime_in(options) }); }
   /** @param {string} key */
   delete(key) { this.carry_out({ do: "set", key, value: null }); }
 }
@@ -155,7 +156,7 @@ export class Values extends Keyed {
   get(key) { return this.at(key); }
   /** @param {string} key @param {string} value @param {{ lifetime?: number }} [options] */
   set(key, value, options) {
-    const lifetime = options?.lifetime;
+    const lifetime = lifetime_in(options);
     if (lifetime === undefined) this.write("write", whole_key(string("a key", key)), string("a value of a map", value));
     else this.carry_out({ do: "set", key, value: string("a value of a map", value), lifetime });
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSL-1.0
 // The maps, sets and counters of a node in a web page. hearsay.d.ts describes them.
 import { FollowedObject } from "./followed_object.js";
+import { lifetime_in } from "./lifetime.js";
 
 /**
  * @typedef {{ do: string, key?: string, value?: any, by?: number, lifetime?: number }} Write
@@ -109,7 +110,7 @@ export class Values extends Keyed {
    * @param {any} value
    * @param {{ lifetime?: number }} [options]
    */
-  set(key, value, options) { return this.write({ do: "set", key, value, lifetime: options?.lifetime }); }
+  set(key, value, options) { return this.write({ do: "set", key, value, lifetime: lifetime_in(options) }); }
   /** @param {string} key */
   delete(key) { return this.set(key, null); }
 }
@@ -126,7 +127,7 @@ export class Counters extends Keyed {
    * @param {string} key
    * @param {{ lifetime?: number }} [options]
    */
-  add(key, by = 1, options) { return this.write({ do: "add", key, by, lifetime: options?.lifetime }); }
+  add(key, by = 1, options) { return this.write({ do: "add", key, by, lifetime: lifetime_in(options) }); }
   /** @param {string} key */
   delete(key) { return this.write({ do: "set", key, value: null }); }
 }

@@ -17,7 +17,7 @@ add_library(hearsay_web STATIC access.cpp catalog.cpp connections.cpp guard.cpp 
                                page.cpp pages.cpp server.cpp shared_document.cpp)
 hearsay_program(hearsay_web)
 set(modules hearsay.js node_address.js node_request.js request_queue.js event_stream.js shared_stream.js stream_worker.js unsent_work.js
-            followed_object.js shared_values.js json_value.js shared_document.js text.js difference.js marks.js runs.js field.js)
+            followed_object.js lifetime.js shared_values.js json_value.js shared_document.js text.js difference.js marks.js runs.js field.js)
 list(TRANSFORM modules PREPEND ../../bindings/js/)
 hearsay_page(hearsay_web hearsay_js.hpp ${modules})
 target_include_directories(hearsay_web PUBLIC ${PROJECT_SOURCE_DIR}/programs)

@@ -45,6 +45,7 @@ test("a wrong write throws an ordinary error, and changes nothing", async (t) =>
     [RangeError, () => notes.apply([[0, 1, "b"], [9, 0, "c"]])], [RangeError, () => notes.mark(0, 9, "bold")],
     [TypeError, () => map.set("key", 5)], [RangeError, () => map.set("key", "x".repeat(70_000))], [TypeError, () => space.counter("map")],
     [TypeError, () => space.map("")], [TypeError, () => plan.undo()],
+    [TypeError, () => space.expiring_map("codes").set("key", "1", { ttl: 5000 })], [TypeError, () => space.counters("hits").add("key", 1, 5000)],
   ]) assert.throws(write, (error) => error.constructor === Type && error.message.length > 10, String(write));
   assert.deepEqual([plan.value, notes.value, map.value], [{ list: [1] }, "a😀", new Map()]);
   plan.set("/half", ["\ud83d", "\\ud83d"]), notes.edit(0, 0, "\ud83d"), map.set("k", "\ufeff");
