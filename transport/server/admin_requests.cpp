@@ -126,6 +126,7 @@ json route(server_thread& server, const websocket::request& asked) {
     require_method(asked, {"POST"});
     require_admin(server, asked, "*");
     if (!server.disk().find(name)) throw http_error(404, fmt::format("this server has no space {:?}", name));
+    server.disk().load(name, [](auto, auto) {});  // throws for an unreadable page, which nobody can accept
     server.call([&](spaces::server& of, gossip::instant now) { of.accept_damage(name, now); });
     return {{"accepted", name}};
   }

@@ -357,7 +357,8 @@ def test_the_status_shows_a_page_that_cannot_be_read(site):
     assert "spaces.sqlite is damaged" in server.command("status").stdout
 
 
-def test_a_backup_has_the_spaces_outside_of_an_unreadable_page(site):
+def stopped_with_an_unreadable_page(site):
+    """The page has the records of the last of twelve spaces."""
     server = site.server()
     for number in range(12):
         with site.client(server, space=f"list/{number}") as node:
@@ -367,6 +368,16 @@ def test_a_backup_has_the_spaces_outside_of_an_unreadable_page(site):
     with contextlib.closing(sqlite3.connect(server.folder / "spaces.sqlite")) as file:
         page, = file.execute("SELECT pageno FROM dbstat WHERE name = 'records' AND pagetype = 'leaf' ORDER BY path DESC").fetchone()
     zero_page(server.folder / "spaces.sqlite", page - 1)
+    return server
+
+
+def test_nobody_can_accept_the_damage_of_an_unreadable_page(site):
+    server = stopped_with_an_unreadable_page(site).start()
+    assert [server.ask("POST", f"/accept/list/{each}")[0] for each in (0, 11)] == [200, 503]
+
+
+def test_a_backup_has_the_spaces_outside_of_an_unreadable_page(site):
+    server = stopped_with_an_unreadable_page(site)
     done = server.command("backup", site.folder / "backup")
     assert done.returncode == 1 and "is written, but can lack any data" in done.stderr
     shutil.rmtree(server.folder)
