@@ -64,6 +64,22 @@ TEST_CASE("a majority shrinks although a holder has counted members that have le
   CHECK(all.sync(0, gossip::copy_count::majority));
 }
 
+TEST_CASE(
+    "leave fails if the program makes an update after the announcement, unless the member is the last") {
+  members all(3);
+  const bool is_last = GENERATE(false, true);
+  if (is_last) REQUIRE((all.leave(1) && all.leave(2)));
+  all.run_for(5s);
+  all.write(0, set, 1);
+  all[0].leave(all.now());
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[0].left(all.now()); }));
+  REQUIRE(all[0].handed_over());
+  all.write(0, set, 2);
+  all[0].stop(std::nullopt, all.now());
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[0].stopped(); }));
+  CHECK(all[0].handed_over() == is_last);
+}
+
 TEST_CASE("two members that leave together are not the last ones if one of them knows others") {
   const auto seed = GENERATE(range(1U, 21U));
   CAPTURE(seed);

@@ -40,6 +40,12 @@ void ending::leave(instant now) {
   with_.group->leave();
 }
 
+// Another thread may go on writing, but the members take nothing that follows the announcement.
+bool ending::handed_over() const {
+  return leave_ && leave_->handed_over && !with_.discards.concern(leave_start_) &&
+         (was_last_ || with_.written.by_program <= with_.waits.confirmed());
+}
+
 // A member that is dead has not left, and neither has a seed that never answered. This node may be cut off.
 bool ending::is_last_member(instant now) {
   const bool unheard =
@@ -136,7 +142,9 @@ void ending::proceed_leave(instant now) {
     return with_.waits.want(my, std::move(heirs), needed, {&*my.own, &my.relayed}, now);
   if (is.holding != 0) with_.waits.confirm(my.own->writes);
   with_.succession.on_delivered(now);
-  if (step == leave_step::announce) announce_leave(my, now);
+  if (step != leave_step::announce) return;
+  was_last_ = last;
+  announce_leave(my, now);
 }
 
 // The announcement is an update, too. So the wait begins again, for that update alone.

@@ -72,7 +72,7 @@ class ending {
   /// @name See the functions of `engine` with the same names.
   /// @{
   void leave(instant now);
-  bool handed_over() const { return leave_ && leave_->handed_over && !with_.discards.concern(leave_start_); }
+  bool handed_over() const;
   bool left(instant now) const { return leave_ && (leave_->over || leave_->deadline() <= now); }
   void stop(std::optional<duration> timeout, bool for_good, instant now);
   bool stopped() const { return stop_ && stop_->over; }
@@ -124,6 +124,7 @@ class ending {
   const needs with_;
   std::optional<last_wait> leave_, stop_;
   wait_start leave_start_;
+  bool was_last_ = false;     // whether it has announced its leave as the last member
   duration slowest_step_{0};  // between two calls of `progressed` during `stop`
   bool stop_has_timeout_ = false;
   bool stop_leaves_ = false;  // true until `stop` has announced that

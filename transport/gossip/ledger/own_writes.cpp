@@ -23,6 +23,7 @@ void own_writes::note_write(const object_key& key, dot batch, std::uint64_t wall
     return;  // nobody erases these, and the program does not write them
   if (origins.empty() || origins.back() != batch.by) add_origin(batch.by);
   ++number;
+  if (wall != 0) by_program = number;
   last_batch = batch;
   const object_table::entry* const entry = with_.objects.find(key);
   if (entry == nullptr) return;  // an erasure that another one has followed

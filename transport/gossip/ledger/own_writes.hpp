@@ -83,12 +83,13 @@ class own_writes {
 
   std::map<object_key, to_object> objects;  ///< in their current eras
   std::vector<replica_id>
-      origins;                ///< under which this process and earlier ones have written, the latest last
-  version_vector delivered;   ///< see `note_delivered`
-  std::uint64_t number = 1;   ///< rises with each write; 1 stands for those of earlier processes
-  dot last_batch{};           ///< the last one of the latest write
-  std::uint64_t repeats = 0;  ///< counts the times that writes had to be sent again
-  std::uint64_t misses = 0;   ///< counts the servers whose first version vector has lacked some of the writes
+      origins;                   ///< under which this process and earlier ones have written, the latest last
+  version_vector delivered;      ///< see `note_delivered`
+  std::uint64_t number = 1;      ///< rises with each write; 1 stands for those of earlier processes
+  std::uint64_t by_program = 0;  ///< the `number` after the latest write that hearsay has not made by itself
+  dot last_batch{};              ///< the last one of the latest write
+  std::uint64_t repeats = 0;     ///< counts the times that writes had to be sent again
+  std::uint64_t misses = 0;  ///< counts the servers whose first version vector has lacked some of the writes
   /// The start of this process by the wall clock. With 0, no later process sends its writes again.
   std::uint64_t started = 0;
 

@@ -46,10 +46,7 @@ class cluster_member final : public node_role {
     });
     core->mail().wait_for(core->options().members->leave_limit, [&] {
       bool over = false;
-      core->run([&](const gossip::engine& engine) {
-        facts.handed_over = engine.handed_over();
-        over = engine.left(steady_now());
-      });
+      core->run([&](const gossip::engine& engine) { over = engine.left(steady_now()); });
       return over;
     });
     before_stop();
@@ -57,6 +54,7 @@ class cluster_member final : public node_role {
     core->run([&](const gossip::engine& engine) {
       const auto& list = engine.known_members();
       const bool met_peer = engine.has_joined() || engine.peers().known() != 0;
+      facts.handed_over = engine.handed_over();
       facts.confirmed = engine.is_confirmed();
       facts.unsaved = engine.options().storage && !engine.published();
       facts.only_received =
