@@ -407,6 +407,32 @@ TEST_CASE("a node whose first copy is interrupted does not take its cluster for 
   CHECK_FALSE(all.disk_of(1).records().contains("l"));
 }
 
+TEST_CASE("an interrupted copy waits for a first node that has never had a peer") {
+  seeded all;
+  gossip::options first = all.options;
+  if (GENERATE(false, true)) first.seeds.clear();
+  all.restart(0, first);
+  for (tokens::token each = 0; each < first_copy::count; ++each) all.write(0, set, each);
+  all.run_for(1min);
+  all.set(0, 1, {.bytes_per_second = 1'000});
+  all.options.seeds = {seeded::name(0)};
+  all.restart(1, all.options);
+  REQUIRE_FALSE(all.catches_up(1, 4s));
+  all.crash(0), all.cut({0}), all.run_for(1min), all.heal(), all.set(0, 1, {});
+  if (GENERATE(false, true)) all.restart_with_data(1, all.options);
+  all.options.seeds.push_back(seeded::name(1));
+  all.restart(2, all.options);
+  all.refuse_connections();
+  CHECK_FALSE(all.catches_up(2, 5min));
+  CHECK_FALSE(all[1].caught_up());
+  const bool keeps_disk = GENERATE(false, true);
+  keeps_disk ? all.restart_with_data(0, first) : all.restart(0, first);
+  REQUIRE((all.catches_up(1, 2min) && all.catches_up(2, 2min)));
+  if (keeps_disk) CHECK(tokens::read(all[2], set, first_copy::count, all.now()).size() == first_copy::count);
+  all.run_for(1min);
+  CHECK_FALSE(all.disk_of(1).records().contains("l"));
+}
+
 TEST_CASE("a worker with old data does not complete an interrupted copy") {
   first_copy all;
   all.restart(1, all.options);

@@ -71,7 +71,14 @@ void durability::note_sources(const seed_addresses& more) {
   if (sources_.size() != before && with_.recorder) save_sources();
 }
 
+void durability::forget_source(const seed_addresses::value_type& where) {
+  if (sources_.erase(where) == 0 || !sources_.empty() || !with_.recorder) return;
+  outdated_.insert(records::kind::sources);
+  save_notes();
+}
+
 void durability::save_sources() {
+  outdated_.erase(records::kind::sources);
   with_.recorder->note(records::kind::sources, wire::encode(sources_, wire::limits::none()));
   with_.recorder->write_notes();
 }

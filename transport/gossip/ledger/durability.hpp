@@ -65,12 +65,15 @@ class durability {
   bool had_caught_up() const;
   /// Until then, what is known about the data that the storage lacks. Otherwise null.
   const records::completeness* lack() const;
-  /// The first `most_sources` seeds that were seen to have the data, also by earlier processes on this
+  /// The first `most_sources` seeds that were seen to have data, also by earlier processes on this
   /// storage. Empty once the node has caught up, or has copied such a seed. The node is not settled while one
   /// of them is down. Otherwise two seeds with half a copy would found an empty cluster.
   const seed_addresses& sources() const { return sources_; }
   void note_sources(const seed_addresses& more);
-  /// Notes that copy. The storage forgets the sources after it has the data.
+  /// Notes that this node has all that one of them has shown, although that may be less than the cluster has.
+  void forget_source(const seed_addresses::value_type& where);
+  /// Notes the copy of a seed that has the data of the cluster. The storage forgets the sources after it has
+  /// the data.
   void note_copied();
   /// True until then if the storage has lost records.
   bool has_lost_records() const;

@@ -213,13 +213,12 @@ void seed_list::count(const entry& seed, seed_census& into, instant now) const {
   into.silent |= !std::ranges::includes(answering, silent);
 }
 
-seed_addresses seed_list::with_data() const {
+seed_addresses seed_list::where(const std::function<bool(const peer&)>& fits) const {
   seed_addresses found;
   for (const auto& [endpoint, seed] : seeds_at_) {
     const peer* const node = node_at(endpoint);
-    if (node == nullptr || seed.starts_with(sibling_seed)) continue;
-    const std::optional<standing> said = with_.standings.of(*node);
-    if (said && said->has_data()) found.emplace(seed, address_of(endpoint));
+    if (node != nullptr && !seed.starts_with(sibling_seed) && fits(*node))
+      found.emplace(seed, address_of(endpoint));
   }
   return found;
 }

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -89,8 +90,8 @@ class seed_list {
   bool leads_to_disk() const { return leads_to_disk_; }
   /// O(endpoints).
   seed_census census(instant now) const;
-  /// Where a node has said that it has the data of its cluster.
-  seed_addresses with_data() const;
+  /// Where a node answers that fits.
+  seed_addresses where(const std::function<bool(const peer&)>& fits) const;
   /// True if a seed stands for this address, and no process answers there. If none does, true if the program
   /// still names this seed, and it answers nowhere.
   bool is_down(const seed_addresses::value_type& where, instant now) const;

@@ -61,8 +61,8 @@ void catching_up::on_vector(const peer& from, std::span<const version_vector::en
   // The hello may have overtaken a vector from the time when the peer was empty.
   if (!said || (whole != nullptr && whole->caveats > said->caveats())) return;
   if (sets_goal) found->second.wanted.emplace(theirs);
-  if (!said->has_data() || is_child(from, *said)) return;  // a worker may have been cut off for long
-  if (!first_copy_ || first_copy_->is_outdated_by(theirs)) first_copy_.emplace(theirs);
+  // A worker may have been cut off for long.
+  if (!is_child(from, *said)) first_sources_.on_vector(from, *said, theirs);
 }
 
 void catching_up::on_new_seed() {
@@ -187,8 +187,7 @@ void catching_up::tick(instant now) {
     const auto crowd = static_cast<std::int64_t>(with_.peers.all().size() / 16);
     next_look_ = now + crowd * std::chrono::milliseconds(4);
     outdated_ = false;
-    if (first_copy_ && with_.goals.reach(*first_copy_)) with_.durability.note_copied();
-    with_.durability.note_sources(with_.seeds.with_data());
+    first_sources_.check();
     const source_facts is = gather(now);
     choose(is, now);
     if (!done_) ask(is, now);

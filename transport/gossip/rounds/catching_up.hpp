@@ -8,6 +8,7 @@
 
 #include "transport/gossip/ledger/durability.hpp"
 #include "transport/gossip/rounds/dead_entries.hpp"
+#include "transport/gossip/rounds/first_sources.hpp"
 #include "transport/gossip/rounds/joining.hpp"
 #include "transport/gossip/rounds/partner_copies.hpp"
 #include "transport/gossip/rounds/rejoining.hpp"
@@ -93,7 +94,7 @@ class catching_up {
   instant joined_at_ = instant::max();
   source_verdict verdict_;
   std::map<replica_id, source> sources_;  // of the peers in the verdict
-  std::optional<goal> first_copy_;  // of the first peer with data, which may leave before it is a source
+  first_sources first_sources_{{with_.durability, with_.standings, with_.seeds, with_.goals}};
   bool done_ = false;
   bool provisional_ = false;  // it has caught up with a child, or with a peer that is `standing::alone`
   bool ready_ = false;
