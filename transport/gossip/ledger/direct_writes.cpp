@@ -67,10 +67,7 @@ void direct_writes::import(std::vector<object_delta> parts, instant now, bool ev
 void direct_writes::take_over(std::vector<object_delta> parts, instant now, bool even_if_known) {
   with_.own.flush(now);
   std::vector<whole_delta> deltas;
-  for (object_delta& each : parts) {
-    each.receipt.reset();  // the parts that it covers may be in another call, or of another era
-    add_part(deltas, each);
-  }
+  for (const object_delta& each : parts) add_part(deltas, each);
   if (deltas.empty()) return;
   assert(deltas.size() == 1);
   const object_key key = deltas.front().object;

@@ -56,7 +56,7 @@ class direct_writes {
   void adopt_era(const std::string& name, std::uint64_t era, instant now);
   /// Merges the parts of one object from elsewhere, as if this node had made them in one update. Does nothing
   /// if this node is known to have them already, unless `even_if_known`. They belong to the current era of
-  /// their name.
+  /// their name. A receipt must not cover any entry that is alive and in another call; see `by_object`.
   void import(std::vector<object_delta> parts, instant now, bool even_if_known);
   /// The same for parts that keep their era, so they have no effect if their object was erased since.
   void take_over(std::vector<object_delta> parts, instant now, bool even_if_known = false);

@@ -5,8 +5,9 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <iterator>
 #include <map>
+
+#include <hearsay/gossip/detail/ledger/delta_parts.hpp>
 
 namespace hearsay::gossip {
 namespace {
@@ -20,6 +21,20 @@ std::string warning_of(const std::set<std::string>& silent) {
   }
   return fmt::format("the backup may lack confirmed writes, because these nodes do not answer: {}",
                      fmt::join(names, ", "));
+}
+
+// Takes the receipts from the parts of an object, and returns those for stamps. The others number the deltas
+// of a writer, which begins at 1 again in each era.
+causal_context take_stamps(std::vector<object_delta>& parts) {
+  constexpr std::uint64_t earliest_stamp = std::uint64_t{1} << 40;  // in 1970
+  causal_context stamps;
+  for (object_delta& each : parts) {
+    if (!each.receipt) continue;
+    std::exchange(each.receipt, {})->for_each_interval([&](replica_id by, interval times) {
+      if (times.lo >= earliest_stamp) stamps.insert(by, times);
+    });
+  }
+  return stamps;
 }
 
 }  // namespace
@@ -60,7 +75,12 @@ std::vector<object_delta> deltas_of(records::content found) {
   std::vector<object_delta> all;
   for (auto& [object, parts] : found.objects) {
     all.push_back({object.key, object.type_name, {}});
-    for (auto& each : parts) all.push_back({object.key, object.type_name, std::move(each.body)});
+    causal_context receipts;
+    for (auto& each : parts) {
+      receipts.merge(each.receipts);
+      if (each.receipts.empty()) all.push_back({object.key, object.type_name, std::move(each.body)});
+    }
+    if (!receipts.empty()) all.back().receipt = std::move(receipts);
   }
   std::size_t train_start = all.size();
   bool in_train = false, torn = false;
@@ -83,7 +103,10 @@ std::vector<object_delta> deltas_of(records::content found) {
         return each.object.era != 0 && std::ranges::count(refused->second, each.object) != 0;
       });
     }
-    std::ranges::move(contents.deltas, std::back_inserter(all));
+    for (object_delta& each : contents.deltas) {
+      if (torn) each.receipt.reset();  // it also covers the parts in the batches before
+      all.push_back(std::move(each));
+    }
     in_train = (contents.train & batch::more_follows) != 0;
     expected = {name.by, name.counter + 1};
   }
@@ -108,12 +131,16 @@ std::vector<std::vector<object_delta>> by_object(std::vector<object_delta> all, 
   }
   std::vector<std::vector<object_delta>> groups;
   for (auto& [key, parts] : sorted) {
+    causal_context stamps = take_stamps(parts);
     std::size_t size = most_bytes;
     for (object_delta& each : parts) {
       if (size + each.delta.size() >= most_bytes) groups.emplace_back(), size = 0;
       size += each.delta.size();
       groups.back().push_back(std::move(each));
     }
+    // A node can get one group and refuse another one. It would take the entries that it lacks for dead ones.
+    if (!stamps.empty() && groups.back().size() == parts.size() && size + encoded_bytes(stamps) < most_bytes)
+      groups.back().back().receipt = std::move(stamps);
   }
   return groups;
 }

@@ -77,13 +77,13 @@ class export_wait {
 
 /// The node of a storage has shown no entry with a later stamp than this one.
 inline timestamp latest_shown(const records::content& found) { return std::max(found.last, found.accepted); }
-/// The deltas of all objects in a storage.
+/// The deltas of all objects in a storage. A receipt counts only after all deltas of its object.
 std::vector<object_delta> deltas_of(records::content found);
 /// Leaves those that an import merges: none of erased objects, and none of hearsay's own objects. The last
 /// erasure of each name stays, for its era.
 std::vector<object_delta> to_import(std::vector<object_delta> all);
 /// Groups deltas by their objects, so that a node merges each object as a whole. A group has about
-/// `most_bytes` at most.
+/// `most_bytes` at most. Only a group that has a whole object keeps its receipts.
 std::vector<std::vector<object_delta>> by_object(std::vector<object_delta> all, std::size_t most_bytes);
 
 }  // namespace hearsay::gossip

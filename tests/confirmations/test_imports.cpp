@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: BSL-1.0
+//
+// What an import knows of the keys that were erased before the backup.
+#include "tests/confirmations/members.hpp"
+
+namespace confirmation_scenes::imports {
+
+using backup = std::map<std::string, hearsay::bytes>;
+
+/// Three members, of which node 2 is away for long.
+struct with_laptop : members {
+  explicit with_laptop(const gossip::options& with = {}) : members(3, with) {}
+
+  void erase(tokens::token key) {
+    (*this)[0].update((*this)[0].open<tokens::map>("map", now()),
+                      [&](auto& all, auto& me) { all.erase(me, key); }, now());
+    REQUIRE(sync(0, 2));
+  }
+  backup export_now() {
+    (*this)[0].compact_storage();
+    run_for(5s);
+    return disk_of(0).records();
+  }
+  void forget_tombstones() { sleep_for(12h), run_for(3min); }
+  void replace_seeds() {
+    for (const std::size_t i : {0U, 1U}) restart(i, options), read(i, map);
+    run_for(10s);
+  }
+  void import(const backup& file) { tokens::import((*this)[0], file, now()), run_for(10s); }
+  token_set after_its_return() {
+    restart_with_data(2, options), read(2, map);
+    run_for(2min);
+    CHECK(read(0, map) == read(2, map));
+    return read(0, map);
+  }
+};
+
+TEST_CASE("a key that was erased long before the backup stays erased after an import") {
+  with_laptop all;
+  for (const tokens::token each : {0U, 1U}) all.write(0, map, each);
+  REQUIRE(all.sync(0, 3));
+  const backup older = all.export_now();
+  all.crash(2);
+  all.erase(1);
+  all.forget_tombstones();
+  const backup newer = all.export_now();
+  all.replace_seeds();
+  all.import(newer);
+  if (GENERATE(false, true)) all.import(older);
+  if (GENERATE(false, true)) all.restart(0, all.options);  // the other seed knows it, too
+  CHECK(all.after_its_return() == token_set{0});
+}
+
+TEST_CASE("a key stays erased although two imports have written it") {
+  with_laptop all({.log_bytes = 0});
+  all.write(0, map, 0), all.write(0, map, 1);
+  const backup older = all.export_now();
+  all.write(0, map, 1);
+  const backup newer = all.export_now();
+  all.crash(2), all.replace_seeds(), all.restart(2, all.options);
+  all.import(older);
+  REQUIRE(all.read(2, map) == token_set{0, 1});
+  REQUIRE(all.sync(0, 3));
+  all.crash(2);
+  all.import(newer);
+  all.erase(1);
+  all.forget_tombstones();
+  CHECK(all.after_its_return() == token_set{0});
+}
+
+TEST_CASE("an import in several updates sends no receipts, which could overtake their entries") {
+  with_laptop all;
+  for (tokens::token each = 0; each < 50; ++each) all.write(0, map, each), all.run_for(100ms);
+  hearsay::sim::disk& file = all.disk_of(0);
+  const auto parts = gossip::to_import(gossip::deltas_of(gossip::records::read(file)));
+  const auto receipts_in = [&](std::size_t most_bytes) {
+    std::size_t count = 0;
+    for (const auto& group : gossip::by_object(parts, most_bytes)) {
+      for (const gossip::object_delta& each : group) count += each.receipt ? 1 : 0;
+    }
+    return count;
+  };
+  CHECK(receipts_in(1 << 20) == 1);
+  CHECK(receipts_in(200) == 0);
+}
+
+}  // namespace confirmation_scenes::imports
