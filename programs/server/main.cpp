@@ -8,7 +8,6 @@
 #include <cstdio>
 #include <filesystem>
 #include <string>
-#include <thread>
 
 #include "common/end_signals.hpp"
 #include "common/error_text.hpp"
@@ -128,45 +127,19 @@ std::optional<std::string> ask_server(const std::string& folder) {
   return no_folder ? std::nullopt : status_socket::ask();
 }
 
-// An empty object if no server answers.
-nlohmann::json status_of(const std::string& folder) try {
-  return nlohmann::json::parse(ask_server(folder).value_or("{}"));
-} catch (const std::exception&) {  // a stopped process, or that of another user
-  return nlohmann::json::object();
-}
-
-// Gives a server some time to save what its partners have shown. Returns its last status.
-nlohmann::json await_partners(const std::string& folder) {
-  using namespace std::chrono_literals;
-  for (const auto end = std::chrono::steady_clock::now() + 10s;; std::this_thread::sleep_for(20ms)) {
-    nlohmann::json status = status_of(folder);
-    if (status.value("comparing", 0) == 0 || !status.at("problems").empty() ||
-        std::chrono::steady_clock::now() > end)
-      return status;
-  }
-}
-
-// Only the memory of a server knows that its partners have confirmed more than its disk has.
-void back_up(const std::string& given_folder, const std::string& given_file) {
-  // `ask_server` changes the working folder.
-  const std::string folder = std::filesystem::absolute(given_folder),
-                    file = std::filesystem::absolute(given_file);
-  const nlohmann::json before = await_partners(folder);
+// A server that cannot save confirms nothing itself, but its partners do. Only its memory knows of that.
+void back_up(const std::string& folder, const std::string& file) {
   hearsay::sync_server::backup(folder, file);
-  if (before.empty()) return;
-  if (!status_of(folder).value("saves", true)) {
-    throw std::runtime_error(
-        fmt::format("{} is written, but its server is unable to save, so it lacks what any partner has "
-                    "confirmed since. Mend the disk, or back up a partner",
-                    file));
+  nlohmann::json status = nlohmann::json::object();
+  try {
+    status = nlohmann::json::parse(ask_server(folder).value_or("{}"));
+  } catch (const std::exception&) {  // a stopped process, or that of another user
   }
-  if (before.value("comparing", 0) != 0 || !before.at("problems").empty()) {
-    fmt::print(
-        stderr,
-        "hearsay-server: {} is written, but its server was behind a partner, or had a problem. So it may "
-        "lack confirmed updates: see `hearsay-server status`\n",
-        file);
-  }
+  if (status.value("saves", true)) return;
+  throw std::runtime_error(
+      fmt::format("{} is written, but its server is unable to save, so it lacks what any partner has "
+                  "confirmed since. Mend the disk, or back up a partner",
+                  file));
 }
 
 int print_status(const std::string& folder, bool as_json) {

@@ -9,7 +9,9 @@ using backup = std::map<std::string, hearsay::bytes>;
 
 /// Three members, of which node 2 is away for long.
 struct with_laptop : members {
-  explicit with_laptop(const gossip::options& with = {}) : members(3, with) {}
+  explicit with_laptop(std::uint64_t seed = 1) : members(3, {}, seed) {
+    for (std::size_t i = 0; i < size(); ++i) read(i, map);
+  }
 
   void erase(tokens::token key) {
     (*this)[0].update((*this)[0].open<tokens::map>("map", now()),
@@ -37,7 +39,9 @@ struct with_laptop : members {
 
 TEST_CASE("a key that was erased long before the backup stays erased after an import") {
   with_laptop all;
-  for (const tokens::token each : {0U, 1U}) all.write(0, map, each);
+  const token_set kept = GENERATE(token_set{}, token_set{0});
+  for (const tokens::token each : kept) all.write(0, map, each);
+  all.write(0, map, 1);
   REQUIRE(all.sync(0, 3));
   const backup older = all.export_now();
   all.crash(2);
@@ -48,24 +52,22 @@ TEST_CASE("a key that was erased long before the backup stays erased after an im
   all.import(newer);
   if (GENERATE(false, true)) all.import(older);
   if (GENERATE(false, true)) all.restart(0, all.options);  // the other seed knows it, too
-  CHECK(all.after_its_return() == token_set{0});
+  CHECK(all.after_its_return() == kept);
 }
 
-TEST_CASE("a key stays erased although two imports have written it") {
-  with_laptop all({.log_bytes = 0});
-  all.write(0, map, 0), all.write(0, map, 1);
+TEST_CASE("a key that a restore or an older backup has brought back does not vanish after an import") {
+  with_laptop all(GENERATE(range(1U, 7U)));
+  for (const tokens::token each : {0U, 1U}) all.write(0, map, each);
   const backup older = all.export_now();
-  all.write(0, map, 1);
-  const backup newer = all.export_now();
-  all.crash(2), all.replace_seeds(), all.restart(2, all.options);
-  all.import(older);
-  REQUIRE(all.read(2, map) == token_set{0, 1});
-  REQUIRE(all.sync(0, 3));
-  all.crash(2);
-  all.import(newer);
   all.erase(1);
   all.forget_tombstones();
-  CHECK(all.after_its_return() == token_set{0});
+  all.write(0, map, 2);
+  const backup newer = all.export_now();
+  const bool restores = GENERATE(false, true);
+  if (!restores) all.crash(2), all.replace_seeds(), all.restart(2, all.options);
+  tokens::import(all[0], older, all.now(), restores), all.run_for(5s);
+  tokens::import(all[1], newer, all.now()), all.run_for(2min);
+  CHECK(all.after_its_return() == token_set{0, 1, 2});
 }
 
 TEST_CASE("an import in several updates sends no receipts, which could overtake their entries") {

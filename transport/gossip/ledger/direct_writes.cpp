@@ -60,11 +60,29 @@ void direct_writes::adopt_era(const std::string& name, std::uint64_t era, instan
 }
 
 void direct_writes::import(std::vector<object_delta> parts, instant now, bool even_if_known) {
-  for (object_delta& each : parts) each.object.era = with_.objects.era(each.object.name);
-  take_over(std::move(parts), now, even_if_known);
+  const bool keeps = !parts.empty() && parts.back().receipt && takes_receipts(parts.back().object);
+  for (object_delta& each : parts) {
+    each.object.era = with_.objects.era(each.object.name);
+    if (!keeps) each.receipt.reset();
+  }
+  merge_as_own(std::move(parts), now, even_if_known || keeps);  // the receipts may be the only news
 }
 
-void direct_writes::take_over(std::vector<object_delta> parts, instant now, bool even_if_known) {
+// Receipts remove no entry that an object has. A key that a restore or an older backup has brought back would
+// stay, and vanish when some node happens to get these receipts before the key.
+bool direct_writes::takes_receipts(const object_key& key) const {
+  if (key.era != with_.objects.era(key.name)) return false;
+  const object_table::entry* const mine = with_.objects.find(key);
+  return mine == nullptr || (mine->waiting.all().empty() && !with_.objects.gaps().all().contains(key) &&
+                             (!mine->state || mine->state->looks_empty()));
+}
+
+void direct_writes::take_over(std::vector<object_delta> parts, instant now) {
+  for (object_delta& each : parts) each.receipt.reset();  // see `takes_receipts`
+  merge_as_own(std::move(parts), now, false);
+}
+
+void direct_writes::merge_as_own(std::vector<object_delta> parts, instant now, bool even_if_known) {
   with_.own.flush(now);
   std::vector<whole_delta> deltas;
   for (const object_delta& each : parts) add_part(deltas, each);

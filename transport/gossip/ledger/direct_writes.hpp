@@ -56,10 +56,10 @@ class direct_writes {
   void adopt_era(const std::string& name, std::uint64_t era, instant now);
   /// Merges the parts of one object from elsewhere, as if this node had made them in one update. Does nothing
   /// if this node is known to have them already, unless `even_if_known`. They belong to the current era of
-  /// their name. A receipt must not cover any entry that is alive and in another call; see `by_object`.
+  /// their name. An empty object also takes the receipt of the last part; see `by_object`.
   void import(std::vector<object_delta> parts, instant now, bool even_if_known);
   /// The same for parts that keep their era, so they have no effect if their object was erased since.
-  void take_over(std::vector<object_delta> parts, instant now, bool even_if_known = false);
+  void take_over(std::vector<object_delta> parts, instant now);
   /// Follows the era of a key that came outside of a batch; see `erased_names::enter_era`.
   bool enter_era(const object_key& key, replica_id by, instant now, const bytes& told = {},
                  std::span<whole_delta> content = {});
@@ -72,6 +72,9 @@ class direct_writes {
   void save_erasure(const std::string& name, std::span<const whole_delta> content, instant now);
 
  private:
+  bool takes_receipts(const object_key& key) const;
+  void merge_as_own(std::vector<object_delta> parts, instant now, bool even_if_known);
+
   const needs with_;
 };
 
