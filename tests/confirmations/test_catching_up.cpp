@@ -433,6 +433,32 @@ TEST_CASE("an interrupted copy waits for a first node that has never had a peer"
   CHECK_FALSE(all.disk_of(1).records().contains("l"));
 }
 
+TEST_CASE("the slow copy of a first node keeps no other node from catching up with it") {
+  seeded all;
+  all.options.seeds.clear();
+  all.restart(0, all.options);
+  for (tokens::token each = 0; each < first_copy::count; ++each) all.write(0, set, each);
+  all.run_for(2min);
+  all.set(0, 1, {.bytes_per_second = 200});
+  all.options.seeds = {seeded::name(0)};
+  all.restart(1, all.options);
+  REQUIRE_FALSE(all.catches_up(1, 10s));
+  all.restart(2, all.options);
+  CHECK(all.catches_up(2, 5s));
+  CHECK_FALSE(all[1].caught_up());
+}
+
+TEST_CASE("a new cluster does not wait for a seed that has ended before it has written anything") {
+  seeded all;
+  all.cluster::set({.latency_min = 20ms, .latency_max = 20ms});
+  for (std::size_t i = 0; i < seeded::job; ++i) all.restart(i, all.options);
+  all.run_for(GENERATE(range(0, 30)) * 10ms);
+  all.crash(2);
+  all.run_for(5s);
+  all.refuse_connections();
+  CHECK((all.catches_up(0, 3min) && all.catches_up(1, 3min)));
+}
+
 TEST_CASE("a worker with old data does not complete an interrupted copy") {
   first_copy all;
   all.restart(1, all.options);

@@ -77,6 +77,8 @@ class durability {
   void note_copied();
   /// True until then if the storage has lost records.
   bool has_lost_records() const;
+  /// True if there is a storage, and the program has written, in this process or an earlier one.
+  bool has_own_writes() const { return with_.recorder && !with_.written.origins.empty(); }
   /// Notes that an object has taken receipts whose tombstones may be gone. The storage gets the note first.
   void note_dead_entries();
   /// True from then on, also in later processes; see `gossip::dead_entries`.

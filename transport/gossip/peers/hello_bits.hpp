@@ -20,5 +20,7 @@ inline constexpr std::uint64_t has_latest_stamp = expects_data << 1;
 inline constexpr std::uint64_t is_alone = has_latest_stamp << 1;
 /// The lowest of the three bits of `standing::doubt`.
 inline constexpr std::uint64_t doubt_unit = is_alone << 1;
+/// See `standing::has_written`.
+inline constexpr std::uint64_t has_written = doubt_unit << 3;
 
 }  // namespace hearsay::gossip::hello_bits

@@ -27,6 +27,7 @@ struct standing {
   bool awaits_copy = false;  ///< it is new, is not settled, and has seen a seed with the data
   bool alone = false;        ///< it has no seed but itself, and has caught up with a process of its own
   std::uint8_t doubt = 0;    ///< see `source_verdict`
+  bool has_written = false;  ///< it has never caught up, and its disk has updates of its program
 
   static constexpr std::uint8_t most_doubt = 7;
 
@@ -46,7 +47,7 @@ struct standing {
   /// As the bits of `hello::abilities`.
   std::uint64_t bits() const {
     std::uint64_t all = (awaits_copy ? hello::awaits_copy : 0) | (alone ? hello_bits::is_alone : 0) |
-                        doubt * hello_bits::doubt_unit;
+                        doubt * hello_bits::doubt_unit | (has_written ? hello_bits::has_written : 0);
     for (unsigned place = hello::standing_shift; const auto each : fields())
       all |= std::uint64_t{this->*each} << place++;
     return all;
@@ -59,7 +60,8 @@ struct standing {
   static standing in(std::uint64_t bits) {
     standing found{.awaits_copy = (bits & hello::awaits_copy) != 0,
                    .alone = (bits & hello_bits::is_alone) != 0,
-                   .doubt = static_cast<std::uint8_t>(bits / hello_bits::doubt_unit & most_doubt)};
+                   .doubt = static_cast<std::uint8_t>(bits / hello_bits::doubt_unit & most_doubt),
+                   .has_written = (bits & hello_bits::has_written) != 0};
     for (unsigned place = hello::standing_shift; const auto each : fields())
       found.*each = (bits >> place++ & 1) != 0;
     return found.told ? found : standing{.caught_up = true};

@@ -189,6 +189,8 @@ void catching_up::tick(instant now) {
     outdated_ = false;
     first_sources_.check();
     const source_facts is = gather(now);
+    // A first node must not hear this from the node that copies it, or it would wait for that copy, too.
+    expects_more_ = is.misses_source || with_.durability.has_lost_records() || first_sources_.sees_data();
     choose(is, now);
     if (!done_) ask(is, now);
   }
@@ -197,20 +199,22 @@ void catching_up::tick(instant now) {
   const bool disks_vote = with_.seeds.leads_to_disk() || (met_abstainer_ && with_.seeds.unanswered());
   // A node without seeds has only the doubt of a peer, and would send it back to that peer.
   const bool passes_doubt = !done_ && !with_.durability.had_caught_up() && !with_.seeds.empty();
-  with_.standings.announce({.told = true,
-                            .caught_up = done_,
-                            .once_caught_up = with_.durability.had_caught_up(),
-                            .settled = !done_ && verdict_.settled,
-                            .may_found = !done_ && verdict_.may_found,
-                            .has_disk = has_disk,
-                            .abstains = !has_disk && disks_vote,
-                            .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
-                            .seed_has_disk = !has_disk && with_.seeds.has_disk(),
-                            .holds_back = holds_back(),
-                            .is_member = static_cast<bool>(with_.options.members),
-                            .awaits_copy = !verdict_.settled && knows_source(),
-                            .alone = provisional_ && !with_.seeds.has_others(),
-                            .doubt = passes_doubt ? verdict_.doubt : std::uint8_t{0}});
+  with_.standings.announce(
+      {.told = true,
+       .caught_up = done_,
+       .once_caught_up = with_.durability.had_caught_up(),
+       .settled = !done_ && verdict_.settled,
+       .may_found = !done_ && verdict_.may_found,
+       .has_disk = has_disk,
+       .abstains = !has_disk && disks_vote,
+       .adrift = !has_disk && !done_ && with_.seeds.unanswered(),
+       .seed_has_disk = !has_disk && with_.seeds.has_disk(),
+       .holds_back = holds_back(),
+       .is_member = static_cast<bool>(with_.options.members),
+       .awaits_copy = !verdict_.settled && knows_source() && expects_more_,
+       .alone = provisional_ && !with_.seeds.has_others(),
+       .doubt = passes_doubt ? verdict_.doubt : std::uint8_t{0},
+       .has_written = !with_.durability.had_caught_up() && with_.durability.has_own_writes()});
 }
 
 // True if the node has all that it can get for now.

@@ -6,7 +6,7 @@ namespace hearsay::gossip {
 void first_sources::on_vector(const peer& from, const standing& said,
                               std::span<const version_vector::entry> theirs) {
   if (said.has_data() && (!whole_copy_ || whole_copy_->is_outdated_by(theirs))) whole_copy_.emplace(theirs);
-  if (said.has_data() || !said.has_disk) return;
+  if (said.has_data() || !said.has_written) return;
   for (const auto& where : with_.seeds.where([&](const peer& each) { return each.id == from.id; })) {
     if (of_seeds_.size() == durability::most_sources && !of_seeds_.contains(where)) return;
     shown& known = of_seeds_[where];
@@ -21,8 +21,10 @@ void first_sources::check() {
     const std::optional<standing> said = with_.standings.of(each);
     return said && said->has_data();
   });
+  sees_data_ = !sources.empty();
   for (auto& [where, each] : of_seeds_) {
-    if (!each.wanted || sources.contains(where)) continue;
+    if (sources.contains(where)) each.wanted.reset();  // from now on, only a whole copy is enough
+    if (!each.wanted) continue;
     if (with_.goals.reach(*each.wanted)) {
       each.wanted.reset();
       with_.durability.forget_source(where);

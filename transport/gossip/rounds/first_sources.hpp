@@ -15,8 +15,8 @@ namespace hearsay::gossip {
 /// Keeps `durability::sources` up to date, until the node has caught up.
 ///
 /// A seed that has caught up is a source until this node has a whole copy. But the first node of a cluster
-/// can work for years without a peer to catch up with. So any other seed with a disk is a source, too, until
-/// this node has the batches that it has shown first.
+/// can work for years without a peer to catch up with. So a seed that has written to its disk is a source,
+/// too, until this node has the batches that it has shown first.
 class first_sources {
  public:
   struct needs {
@@ -32,6 +32,8 @@ class first_sources {
   void on_vector(const peer& from, const standing& said, std::span<const version_vector::entry> theirs);
   /// Looks what has arrived.
   void check();
+  /// True if a seed has said at that moment that it has the data of the cluster.
+  bool sees_data() const { return sees_data_; }
 
  private:
   struct shown {
@@ -40,6 +42,7 @@ class first_sources {
   };
 
   const needs with_;
+  bool sees_data_ = false;
   std::optional<goal> whole_copy_;  // of the first peer with data, which may leave before it is a source
   std::map<seed_addresses::value_type, shown> of_seeds_;  // at most `durability::most_sources`
 };
