@@ -30,6 +30,15 @@ class _Former:
 _FORMER: dict[type, type] = {dict: type("FormerMap", (_Former, UserDict), {}), list: type("FormerList", (_Former, UserList), {})}
 
 
+def _reuses(value: object, place: Place) -> bool:
+    """True for a value such as `{**old, "more": 1}`, which keeps parts of the dict or list that it replaces."""
+    origin = getattr(value, "_origin", None) or getattr(value, "_holder", None)
+    if origin is not None:
+        return place.is_same(origin.at(place.path)) and origin.path.startswith(f"{place.path}/")
+    parts = value.values() if isinstance(value, dict) else value if isinstance(value, (list, tuple)) else ()
+    return any(_reuses(each, place) for each in parts)
+
+
 class Parent:
     """Hands out live parts. One that this process replaces or erases keeps its old content, as a dict of Python would."""
 
@@ -66,7 +75,8 @@ class Parent:
                 continue
             # A scalar would lose against the text or the counter of which another node changes a part meanwhile.
             operations.append(place.operation("set", keep=True, **members_for(value), **members))
-            note_overwrite(place.key)
+            if any_held() and not _reuses(value, place):
+                note_overwrite(place.key)
             if parts := self._parts_at(place):
                 leaving += parts
                 if isinstance(value, dict):
@@ -186,10 +196,10 @@ class DocumentMap(_Container, MutableMapping[str, Any]):
 
     def __setitem__(self, key: str, value: object) -> None:
         name = step(key)
-        if any_held() and not isinstance(value, (DocumentText, DocumentCounter)):
-            note_overwrite(self._holder.below(name).key)
         if (self._live and self._parts_at(self._holder.below(name))) or not self._holder.write_scalar(_native.document_set, name, value):
             self._write((self._holder.below(name), value))
+        elif any_held():
+            note_overwrite(self._holder.below(name).key)
 
     def __delitem__(self, key: str) -> None:
         if not self._erase(self._holder.below(step(key)))["existed"]:

@@ -200,6 +200,17 @@ def test_values_that_a_program_holds_behave_as_plain_ones(node, program):
     assert plan == plain
 
 
+@pytest.mark.parametrize("again", [lambda old: old, lambda old: {**old, "more": 1}])
+def test_an_addition_counts_although_its_record_was_assigned_again(node, again):
+    plan = node.document("plan")
+    plan["record"] = {"count": hearsay.as_counter(0)}
+    old = plan["record"]["count"]
+    plan["record"] = again(plan["record"])
+    plan["record"]["count"].add(10)
+    plan["record"]["count"] = old + 1
+    assert plan["record"]["count"] == 11
+
+
 def test_additions_that_overlap_all_count(node):
     plan = node.document("plan")
     plan["count"] = hearsay.as_counter(10)
