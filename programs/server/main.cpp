@@ -135,11 +135,16 @@ void back_up(const std::string& folder, const std::string& file) {
     status = nlohmann::json::parse(ask_server(folder).value_or("{}"));
   } catch (const std::exception&) {  // a stopped process, or that of another user
   }
-  if (status.value("saves", true)) return;
-  throw std::runtime_error(
-      fmt::format("{} is written, but its server is unable to save, so it lacks what any partner has "
-                  "confirmed since. Mend the disk, or back up a partner",
-                  file));
+  if (!status.value("saves", true)) {
+    throw std::runtime_error(
+        fmt::format("{} is written, but its server is unable to save, so it lacks what any partner has "
+                    "confirmed since. Mend the disk, or back up a partner",
+                    file));
+  }
+  // Such as a partner that is silent, or far ahead.
+  for (const nlohmann::json& each : status.value("problems", nlohmann::json::array()))
+    fmt::print(stderr, "hearsay-server: {} is written, but its server has a problem: {}\n", file,
+               each.get<std::string>());
 }
 
 int print_status(const std::string& folder, bool as_json) {
