@@ -2,6 +2,7 @@
 #include <hearsay/crdt.hpp>
 
 #include "tests/catch.hpp"
+#include "tests/effort.hpp"
 #include "tests/unit/gossip/network.hpp"
 
 namespace engine_test {
@@ -94,7 +95,7 @@ TEST_CASE("the first update after a pause takes one trip, and those that follow 
 TEST_CASE("an update reaches the survivors within a second when nine of ten peers are gone", "[long]") {
   constexpr std::size_t nodes = 200;
   const std::size_t survivors = GENERATE(20u, 200u);
-  for (std::uint64_t seed = 1; seed <= (survivors == nodes ? 1 : 3); ++seed) {
+  for (std::uint64_t seed = 1; seed <= (survivors == nodes ? 1 : testing::scaled(3U)); ++seed) {
     CAPTURE(seed, survivors);
     network net(seed, {.latency_max = 5ms});
     for (std::size_t i = 0; i < nodes; ++i) net.add(network::defaults(nodes));
