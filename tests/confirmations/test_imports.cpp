@@ -70,6 +70,20 @@ TEST_CASE("a key that a restore or an older backup has brought back does not van
   CHECK(all.after_its_return() == token_set{0, 1, 2});
 }
 
+TEST_CASE("a node that has not caught up takes no receipts, since its cluster may have the key") {
+  with_laptop all;
+  for (const tokens::token each : {0U, 1U}) all.write(0, map, each);
+  const backup older = all.export_now();
+  all.erase(1);
+  all.forget_tombstones();
+  const backup newer = all.export_now();
+  all.crash(2), all.replace_seeds();
+  all.import(older);
+  all.restart(2, all.options), all.read(2, map);
+  tokens::import(all[2], newer, all.now()), all.run_for(2min);
+  for (std::size_t i = 0; i < all.size(); ++i) CHECK(all.read(i, map) == token_set{0, 1});
+}
+
 TEST_CASE("an import in several updates sends no receipts, which could overtake their entries") {
   with_laptop all;
   for (tokens::token each = 0; each < 50; ++each) all.write(0, map, each), all.run_for(100ms);

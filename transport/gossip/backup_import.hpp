@@ -43,7 +43,9 @@ std::vector<std::string> import_backup(std::vector<object_delta> deltas, timesta
     if (!obstacle.empty() && warnings.size() < most_warnings) {
       warnings.push_back(fmt::format(
           "'{}' was dropped or restored before the backup, and this node cannot take that over, because {}. "
-          "A machine of the old cluster would erase it again, so empty its data folder before it joins",
+          "What is erased here stays erased, even if the backup has it; a restore would bring it back. "
+          "A machine of the old cluster would erase the object again, so empty its data folder before it "
+          "joins",
           name, obstacle));
     }
     for (auto& some : by_object(std::move(parts), update_bytes))

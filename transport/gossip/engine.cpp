@@ -98,6 +98,8 @@ void engine::erase(const std::string& name, instant now) {
 void engine::import(std::vector<object_delta> parts, instant now) {
   require_writer();
   // What a new process has from its disk may be erased by now, and the import has to outlive that.
+  // The cluster may have entries that this node has not got yet; see `direct_writes::takes_receipts`.
+  if (!parts_->catching_up.knows_cluster() && !parts.empty()) parts.back().receipt.reset();
   parts_->ledger.direct.import(std::move(parts), now, !parts_->catching_up.done());
 }
 
@@ -124,8 +126,7 @@ void engine::check_restore(object_delta part, instant now, timestamp shown) {
 std::string engine::adopt_era(const std::string& name, std::uint64_t era, instant now) {
   require_writer();
   if (era <= objects().era(name) || !valid_era(name, era)) return {};
-  if (!parts_->catching_up.done() && !(parts_->seeds.empty() && peers().known() == 0))
-    return "this node has not caught up";
+  if (!parts_->catching_up.knows_cluster()) return "this node has not caught up";
   if (parts_->group && parts_->group->misses_others()) return "a member is dead";
   if (peers().known() == 0 && (role_rules(options_).relies_on_server || parts_->seeds.has_others()))
     return "this node is not connected";

@@ -63,6 +63,8 @@ class catching_up {
 
   /// True if the node has caught up. Except for a server, that stays true until `on_new_seed`.
   bool done() const { return done_; }
+  /// True if it is `done`, or has nobody to catch up with.
+  bool knows_cluster() const { return done_ || (with_.seeds.empty() && with_.peers.known() == 0); }
   /// See `engine::cannot_catch_up`.
   bool is_blocked() const;
   /// A seed that answers, and blocks this node because it has not found its cluster. Otherwise null.
