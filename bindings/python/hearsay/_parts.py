@@ -30,13 +30,27 @@ class _Former:
 _FORMER: dict[type, type] = {dict: type("FormerMap", (_Former, UserDict), {}), list: type("FormerList", (_Former, UserList), {})}
 
 
+def _origin_of(value: object) -> Place | None:
+    return getattr(value, "_origin", None) or getattr(value, "_holder", None)
+
+
 def _reuses(value: object, place: Place) -> bool:
     """True for a value such as `{**old, "more": 1}`, which keeps parts of the dict or list that it replaces."""
-    origin = getattr(value, "_origin", None) or getattr(value, "_holder", None)
-    if origin is not None:
-        return place.is_same(origin.at(place.path)) and origin.path.startswith(f"{place.path}/")
+    if (origin := _origin_of(value)) is not None:
+        return place.is_same(origin.at(place.path)) and str(origin.path).startswith(f"{place.path}/")
     parts = value.values() if isinstance(value, dict) else value if isinstance(value, (list, tuple)) else ()
     return any(_reuses(each, place) for each in parts)
+
+
+def _note_assignment(place: Place, value: object) -> None:
+    """Notes an overwrite of all that the assignment of this value does not keep."""
+    if _origin_of(value) is not None or not _reuses(value, place):
+        note_overwrite(place.key)
+    elif isinstance(value, dict) and place.ask("kind")["kind"] == "map":
+        for key in place.ask("keys"):
+            inner, part = place.below(step(key)), value.get(key)
+            if not inner.is_same(_origin_of(part)) or getattr(part, "_added", None) is not None:
+                _note_assignment(inner, part)
 
 
 class Parent:
@@ -75,8 +89,8 @@ class Parent:
                 continue
             # A scalar would lose against the text or the counter of which another node changes a part meanwhile.
             operations.append(place.operation("set", keep=True, **members_for(value), **members))
-            if any_held() and not _reuses(value, place):
-                note_overwrite(place.key)
+            if any_held():
+                _note_assignment(place, value)
             if parts := self._parts_at(place):
                 leaving += parts
                 if isinstance(value, dict):

@@ -181,6 +181,8 @@ def test_a_list_keeps_to_the_elements_that_it_has_seen(node):
     'old = x["text"]; x.clear(); x["text"] = old + "!"',
     'x["map"]["a"]["n"] = x["count"]; old = x["map"]["a"]["n"]; x["map"] = {"a": {"n": 0}}; x["map"]["a"]["n"] = old + 1',
     'x["map"]["b"] = x["text"]; old = x["map"]["b"]; del x["map"]; x["map"] = {}; x["map"]["b"] = old + "!"',
+    'x["map"]["a"] = x["count"]; old = x["map"]["a"]; x["map"] = {**x["map"], "a": 100}; x["map"]["a"] = old + 1',
+    'x["map"]["a"] = x["text"]; old = x["map"]["a"]; x["map"] = {"b": x["map"]["b"]}; x["map"]["a"] = old + "!"',
     'old = x["text"]; old += "a"; x["text"] = old + "1"; x["text"] = old + "2"',
     'r = x["map"]["a"]; x["map"] = {"a": {"n": 1}, "b": r}; r["done"] = True; x["map"].pop("b")',
     'base = x["count"]\nfor i in range(3): x["count"] = base + i',
