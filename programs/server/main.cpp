@@ -141,7 +141,7 @@ void back_up(const std::string& folder, const std::string& file) {
                     "confirmed since. Mend the disk, or back up a partner",
                     file));
   }
-  // Such as a partner that is silent, or far ahead.
+  // Such as a partner that is silent, or from which no copy finishes.
   for (const nlohmann::json& each : status.value("problems", nlohmann::json::array()))
     fmt::print(stderr, "hearsay-server: {} is written, but its server has a problem: {}\n", file,
                each.get<std::string>());
