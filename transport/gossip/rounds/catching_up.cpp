@@ -189,8 +189,10 @@ void catching_up::tick(instant now) {
     outdated_ = false;
     first_sources_.check();
     const source_facts is = gather(now);
-    // A first node must not hear this from the node that copies it, or it would wait for that copy, too.
-    expects_more_ = is.misses_source || with_.durability.has_lost_records() || first_sources_.sees_data();
+    // A first node that runs must not hear this from the node that copies it, or it would wait for that copy,
+    // too.
+    tells_of_source_ = !first_sources_.are_first_nodes() || with_.durability.has_lost_records() ||
+                       (is.misses_source && !is.seeds.pending);
     choose(is, now);
     if (!done_) ask(is, now);
   }
@@ -211,7 +213,7 @@ void catching_up::tick(instant now) {
        .seed_has_disk = !has_disk && with_.seeds.has_disk(),
        .holds_back = holds_back(),
        .is_member = static_cast<bool>(with_.options.members),
-       .awaits_copy = !verdict_.settled && knows_source() && expects_more_,
+       .awaits_copy = !verdict_.settled && knows_source() && tells_of_source_,
        .alone = provisional_ && !with_.seeds.has_others(),
        .doubt = passes_doubt ? verdict_.doubt : std::uint8_t{0},
        .has_written = !with_.durability.had_caught_up() && with_.durability.has_own_writes()});

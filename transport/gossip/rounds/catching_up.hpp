@@ -101,7 +101,7 @@ class catching_up {
   bool provisional_ = false;  // it has caught up with a child, or with a peer that is `standing::alone`
   bool ready_ = false;
   bool met_abstainer_ = false;
-  bool expects_more_ = false;    // than the seeds have that answer and have never caught up
+  bool tells_of_source_ = true;  // see `standing::awaits_copy`
   bool waits_for_time_ = false;  // it has the data of a source, but does not show all of it
   bool outdated_ = false;        // see `reconsider`
   duration pause_;               // between two questions

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/rounds/first_sources.hpp"
 
+#include <algorithm>
+
 namespace hearsay::gossip {
 
 void first_sources::on_vector(const peer& from, const standing& said,
@@ -21,7 +23,6 @@ void first_sources::check() {
     const std::optional<standing> said = with_.standings.of(each);
     return said && said->has_data();
   });
-  sees_data_ = !sources.empty();
   for (auto& [where, each] : of_seeds_) {
     if (sources.contains(where)) each.wanted.reset();  // from now on, only a whole copy is enough
     if (!each.wanted) continue;
@@ -33,6 +34,13 @@ void first_sources::check() {
     }
   }
   with_.durability.note_sources(sources);
+}
+
+bool first_sources::are_first_nodes() const {
+  return std::ranges::all_of(with_.durability.sources(), [this](const auto& where) {
+    const auto found = of_seeds_.find(where);
+    return found != of_seeds_.end() && found->second.wanted;
+  });
 }
 
 }  // namespace hearsay::gossip

@@ -32,8 +32,8 @@ class first_sources {
   void on_vector(const peer& from, const standing& said, std::span<const version_vector::entry> theirs);
   /// Looks what has arrived.
   void check();
-  /// True if a seed has said at that moment that it has the data of the cluster.
-  bool sees_data() const { return sees_data_; }
+  /// True if all sources are known to be of the second sort.
+  bool are_first_nodes() const;
 
  private:
   struct shown {
@@ -42,7 +42,6 @@ class first_sources {
   };
 
   const needs with_;
-  bool sees_data_ = false;
   std::optional<goal> whole_copy_;  // of the first peer with data, which may leave before it is a source
   std::map<seed_addresses::value_type, shown> of_seeds_;  // at most `durability::most_sources`
 };
