@@ -5,6 +5,7 @@
 #include <atomic>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <functional>
 #include <map>
 #include <random>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "tests/catch.hpp"
+#include "tests/folder.hpp"
 #include "transport/sqlite/database.hpp"
 
 namespace power_loss_test {
@@ -164,15 +166,17 @@ TEST_CASE("a power failure at any moment leaves the first writes, and all confir
   struct failure {
     files left;
     std::size_t confirmed;
+    bool is_unfinished;  // the mark for that is no file of SQLite
   };
   std::vector<failure> failures;
   std::vector<records> states{{}};  // after so many writes
   std::atomic<std::size_t> confirmed = 0;
   volatile_disk disk;
-  const std::string folder = std::filesystem::temp_directory_path();
+  const testing::folder here;
+  const std::string folder = here.path(), mark = folder + "/state.sqlite-unfinished";
   {
     disk.before_change = [&](const files& all) {
-      failures.push_back({after_power_loss(all, faults), confirmed});
+      failures.push_back({after_power_loss(all, faults), confirmed, std::filesystem::exists(mark)});
     };
     database storage(folder, 1 << 20);
     CHECK(contents(storage).empty());
@@ -194,8 +198,9 @@ TEST_CASE("a power failure at any moment leaves the first writes, and all confir
     disk.before_change = [](const files&) {};
   }
   REQUIRE(failures.size() > 100);
-  for (const auto& [left, saved] : failures) {
+  for (const auto& [left, saved, is_unfinished] : failures) {
     disk.restore(left);
+    if (is_unfinished) std::ofstream(mark).close();
     database storage(folder, 1 << 20);
     const records found = contents(storage);
     const auto last = found.find("last");
