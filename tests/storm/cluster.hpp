@@ -88,6 +88,7 @@ class cluster : public deployment {
   void interrupt_first_copy();
   void ask_replaced_seed();
   void return_after_a_day();
+  void recover_after_a_day();
   void damage_disk();
   void leave_beside_removed_folder();
   void run_pool_in_outage();

@@ -124,6 +124,34 @@ void cluster::return_after_a_day() {
   settle();
 }
 
+// An old machine has a key whose tombstone had gone before the backup from which its cluster is recovered.
+void cluster::recover_after_a_day() {
+  process &writer = processes.front(), &away = processes.at(2);
+  // The import of a map in several updates does not know of the key.
+  if (&console() != &writer || !writer.opens || !away.opens || options_.update_bytes < 20'000) return;
+  add_ballast(writer, 0);
+  open(writer, ballast_).apply({{"do", "set"}, {"key", "old"}, {"value", ""}}, now());
+  settle();
+  const backup old_machine = copy_disk(away);
+  open(writer, ballast_).apply({{"do", "set"}, {"key", "old"}, {"value", nullptr}}, now());
+  run(1min);
+  network.sleep_for(30h);
+  run(3min);
+  add_ballast(writer, 0), writer.node->compact_storage();
+  settle();
+  export_ = whole_export_from(writer);
+  old_disk_.reset();
+  recover(*export_);
+  note(writer.name, "imports without a tombstone");
+  import_unjudged(writer, ballast_, *export_);
+  put_back(away, old_machine);
+  settle();
+  open(away, ballast_);
+  require(run(20min, [&] { return !open(away, ballast_).value().contains("old"); }) &&
+              !open(writer, ballast_).value().contains("old"),
+          "an old machine brings a key back that was erased before the backup");
+}
+
 // True for a cluster of three named members, each of which is one process with a disk.
 bool cluster::has_three_disks() {
   const auto is_plain = [this](const process& each) {
@@ -245,6 +273,7 @@ void cluster::operate(const std::function<void()>& meanwhile) {
   if (destroys && has_three_disks() && draw.one_in(4)) ask_replaced_seed();
   if (has_three_disks() && draw.one_in(4)) export_without_old_member();
   if (has_three_disks() && draw.one_in(2)) return_after_a_day();
+  if (destroys && has_three_disks() && draw.one_in(4)) recover_after_a_day();
   if (destroys && has_three_disks() && draw.one_in(3)) copy_beside_early_write();
   if (has_three_disks() && draw.one_in(4)) restore_beside_paused_members();
   if (destroys && has_three_disks() && draw.one_in(4)) restore_after_fast_drop();

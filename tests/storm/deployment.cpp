@@ -157,6 +157,10 @@ moment deployment::import(process& at, const subject& which, const backup& from,
   return judge.did(at.memory, at.disk, which.label(), std::move(made));
 }
 
+void deployment::import_unjudged(process& at, const subject& which, const backup& from) {
+  import_at(*at.node, which, from.content, false, now());
+}
+
 // The call of a program throws then. Only the objects that the error names may lack earlier changes.
 bool deployment::has_discarded(process& at, const gossip::wait_start& since) {
   const std::string error = at.node->take_discarded(since);

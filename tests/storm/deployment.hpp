@@ -98,6 +98,8 @@ class deployment {
   moment drop(process& at, const subject& which);
   /// Merges an object of a backup, or with `restores`, puts it back. Returns 0 if the backup lacks it.
   moment import(process& at, const subject& which, const backup& from, bool restores);
+  /// The same for an object that the judge does not know.
+  void import_unjudged(process& at, const subject& which, const backup& from);
   /// Begins to wait for copies. The result gets the promise when the wait succeeds.
   std::shared_ptr<std::optional<promise>> begin_sync(process& at, std::size_t wanted);
   std::optional<promise> sync(process& at, std::size_t wanted, duration timeout = 20s);

@@ -84,7 +84,7 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
     demand("cluster", {"loses its folder", "waits for paused members", "exports without an old member",
                        "returns after a day", "has a worker in an outage", "is replaced behind a firewall",
                        "writes beside a new member", "restores after a fast drop", "copies with a slow clock",
-                       "copies an early write", "has a damaged record"});
+                       "copies an early write", "has a damaged record", "imports without a tombstone"});
   if (seeds.size() >= 1000) demand("folders", {"adds the first seed"});
   demand("spaces", {"deletes a space", "moves a space", "moves a second space", "frames between tabs",
                     "has a damaged record", "returns", "continued writer ids", "is frozen", "refused waits",
