@@ -97,9 +97,9 @@ void engine::erase(const std::string& name, instant now) {
 
 void engine::import(std::vector<object_delta> parts, instant now) {
   require_writer();
-  // What a new process has from its disk may be erased by now, and the import has to outlive that.
   // The cluster may have entries that this node has not got yet; see `direct_writes::takes_receipts`.
   if (!parts_->catching_up.knows_cluster() && !parts.empty()) parts.back().receipt.reset();
+  // What a new process has from its disk may be erased by now, and the import has to outlive that.
   parts_->ledger.direct.import(std::move(parts), now, !parts_->catching_up.done());
 }
 

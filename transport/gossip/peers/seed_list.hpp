@@ -90,7 +90,7 @@ class seed_list {
   bool leads_to_disk() const { return leads_to_disk_; }
   /// O(endpoints).
   seed_census census(instant now) const;
-  /// Where a node answers that fits.
+  /// The seeds, with their addresses, at which there is a node for which `fits` is true.
   seed_addresses where(const std::function<bool(const peer&)>& fits) const;
   /// True if a seed stands for this address, and no process answers there. If none does, true if the program
   /// still names this seed, and it answers nowhere.

@@ -189,8 +189,8 @@ void catching_up::tick(instant now) {
     outdated_ = false;
     first_sources_.check();
     const source_facts is = gather(now);
-    // A first node that runs must not hear this from the node that copies it, or it would wait for that copy,
-    // too.
+    // While a first node runs, its copier must not announce `awaits_copy`. The first node would take that for
+    // data that it lacks, and let no other node catch up until the copy has ended.
     tells_of_source_ = !first_sources_.are_first_nodes() || with_.durability.has_lost_records() ||
                        (is.misses_source && !is.seeds.pending);
     choose(is, now);

@@ -32,7 +32,7 @@ class first_sources {
   void on_vector(const peer& from, const standing& said, std::span<const version_vector::entry> theirs);
   /// Looks what has arrived.
   void check();
-  /// True if all sources are known to be of the second sort.
+  /// True if all sources have told this process that they have never caught up.
   bool are_first_nodes() const;
 
  private:
