@@ -23,6 +23,7 @@ struct with_laptop : members {
     run_for(5s);
     return disk_of(0).records();
   }
+  /// Skips virtual time.
   void forget_tombstones() { sleep_for(12h), run_for(3min); }
   void replace_seeds() {
     for (const std::size_t i : {0U, 1U}) restart(i, options), read(i, map);
