@@ -127,14 +127,18 @@ std::optional<std::string> ask_server(const std::string& folder) {
   return no_folder ? std::nullopt : status_socket::ask();
 }
 
-// A server that cannot save confirms nothing itself, but its partners do. Only its memory knows of that.
+nlohmann::json status_if_any(const std::string& folder) try {
+  return nlohmann::json::parse(ask_server(folder).value_or("{}"));
+} catch (const std::exception&) {  // a stopped process, or that of another user
+  return nlohmann::json::object();
+}
+
+// Only the memory of the server knows whether its disk lacks what partners have confirmed. The backup has the
+// disk as it is at the start, so a later status would miss a lag that ends meanwhile.
 void back_up(const std::string& folder, const std::string& file) {
-  hearsay::sync_server::backup(folder, file);
-  nlohmann::json status = nlohmann::json::object();
-  try {
-    status = nlohmann::json::parse(ask_server(folder).value_or("{}"));
-  } catch (const std::exception&) {  // a stopped process, or that of another user
-  }
+  const std::string from = std::filesystem::absolute(folder), to = std::filesystem::absolute(file);
+  const nlohmann::json status = status_if_any(from);
+  hearsay::sync_server::backup(from, to);
   if (!status.value("saves", true)) {
     throw std::runtime_error(
         fmt::format("{} is written, but its server is unable to save, so it lacks what any partner has "
@@ -145,6 +149,11 @@ void back_up(const std::string& folder, const std::string& file) {
   for (const nlohmann::json& each : status.value("problems", nlohmann::json::array()))
     fmt::print(stderr, "hearsay-server: {} is written, but its server has a problem: {}\n", file,
                each.get<std::string>());
+  if (status.value("catching_up", 0) != 0)
+    fmt::print(stderr,
+               "hearsay-server: {} is written, but may lack confirmed writes, because its server has not "
+               "caught up with a partner. Make another backup when catching_up in its status is 0\n",
+               file);
 }
 
 int print_status(const std::string& folder, bool as_json) {

@@ -22,6 +22,8 @@ std::vector<figure> figures_of(const hearsay::server_status& now) {
       {"channels", now.channels, false, "Spaces that clients have open"},
       {"partners", now.partners, false, "Servers that share spaces with this one"},
       {"comparing", now.comparing, false, "Spaces that may differ from those of another server"},
+      {"catching_up", now.catching_up, false,
+       "Servers whose spaces it has yet to copy since it lost contact"},
       {"stored", now.stored, false, "Spaces on the disk"},
       {"loaded", now.loaded, false, "Spaces in memory, with the list of deletions and revocations"},
       {"memory_bytes", now.memory_bytes, false, "Estimated memory of the loaded spaces"},

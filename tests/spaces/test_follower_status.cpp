@@ -105,4 +105,30 @@ TEST_CASE_METHOD(one_server,
   CHECK(all.run(5min, [&] { return is_clean(second) && second.core->stats().loaded == 1; }));
 }
 
+TEST_CASE_METHOD(one_server,
+                 "a follower is catching up until its disk has what it has missed, and no longer") {
+  server_machine& second = all.add_server();
+  const auto has_caught_up = [&] { return second.core->stats().catching_up == 0; };
+  second.follow(server);
+  device& ann = joined();
+  ann.add("milk");
+  REQUIRE(all.run(10s, [&] { return has_caught_up() && second.stored_items("list") == strings{"milk"}; }));
+  second.stop();
+  ann.add("eggs");
+  REQUIRE(ann.sync());
+  if (GENERATE(false, true)) sleep();
+  second.start();
+  second.disk_hangs = true;
+  CHECK_FALSE(has_caught_up());
+  CHECK_FALSE(all.run(5s, has_caught_up));
+  second.disk_hangs = false;
+  REQUIRE(all.run(10s, has_caught_up));
+  CHECK(second.stored_items("list") == strings{"eggs", "milk"});
+
+  for (int i = 0; i < 20; ++i) {
+    ann.count(1);
+    CHECK_FALSE(all.run(100ms, [&] { return !has_caught_up(); }));
+  }
+}
+
 }  // namespace spaces_test::follower_status_test

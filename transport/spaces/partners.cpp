@@ -171,12 +171,22 @@ bool partners::has_silent(duration time) const {
   return std::ranges::any_of(all_, [time](const auto& each) { return each.second.silence >= time; });
 }
 
+bool partners::is_known(server::connection which, const partner& at) const {
+  return at.listed && at.silence <= probe_pause && with_.comparisons.queue_of(which).empty();
+}
+
 std::size_t partners::unknown() const {
-  return static_cast<std::size_t>(std::ranges::count_if(all_, [this](const auto& each) {
-    const auto& [which, at] = each;
-    return at.admitted &&
-           (!at.listed || at.silence > probe_pause || !with_.comparisons.queue_of(which).empty());
-  }));
+  return static_cast<std::size_t>(std::ranges::count_if(
+      all_, [this](const auto& each) { return each.second.admitted && !is_known(each.first, each.second); }));
+}
+
+std::size_t partners::catching_up() const {
+  std::size_t unconnected = with_.options.follows.size(), copying = 0;
+  for (const auto& [which, at] : all_) {
+    if (at.admitted && at.dialled && unconnected != 0) --unconnected;
+    if (at.admitted && !at.copied) ++copying;
+  }
+  return unconnected + copying;
 }
 
 void partners::send_page(server::connection to, partner& at) {
@@ -291,6 +301,7 @@ void partners::tick(instant now) {
     }
     if (each.time.next() <= now) send_probe(which, each, now);
     each.clock_lead = each.time.lead(with_.options.time(), now);
+    each.copied |= is_known(which, each) && with_.comparisons.copying_from(which) == 0;
     if (answer_due(each) <= now) send_page(which, each);
     if (!may_request(which, each)) continue;
     if (each.next_page->empty()) each.overdue = now + list_patience;

@@ -76,6 +76,8 @@ class partners {
   /// The number of partners whose lists this server has not read to the end, that have missed a probe, or for
   /// which spaces wait in the `copy_queue`.
   std::size_t unknown() const;
+  /// See `server_stats::catching_up`.
+  std::size_t catching_up() const;
   /// True if a partner has sent nothing for this time.
   bool has_silent(duration time) const;
   /// `partner_clock::lead` of the first partner for which that is not 0.
@@ -96,6 +98,7 @@ class partners {
     instant stale_until{0};                   // see `notice_own_pause`
     std::optional<std::string> next_page{};   // to request
     bool listed = false;                      // its last page has arrived
+    bool copied = false;                      // the spaces in these pages are on the disk
     bool lists_again = false;                 // after that page, since the clock has gone back
     instant overdue = instant::max();         // when its first page is
     std::optional<std::string> asked_page{};  // by it
@@ -110,6 +113,7 @@ class partners {
   void send_probe(server::connection to, partner& at, instant now);
   void check_own_clock();
   bool is_only_link(const partner& at) const;
+  bool is_known(server::connection which, const partner& at) const;
   bool may_request(server::connection which, const partner& at) const;
   instant answer_due(const partner& at) const;
   void send_page(server::connection to, partner& at);

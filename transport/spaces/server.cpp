@@ -308,6 +308,7 @@ server_stats server::stats() const {
                     std::abs(lead) / 1000, lead > 0 ? "ahead of" : "behind"));
   all.comparing += parts_->partners.unknown();  // each may have any number of further spaces
   if (all.comparing == 0 && !parts_->copies.is_saved()) all.comparing = 1;
+  all.catching_up = parts_->partners.catching_up();
   return all;
 }
 

@@ -228,6 +228,24 @@ def test_the_backup_of_a_follower_that_cannot_save_fails(site):
     assert done.returncode == 1 and "unable to save" in done.stderr and (site.folder / "after").exists()
 
 
+def test_the_backup_of_a_follower_warns_until_it_has_what_it_has_missed(site):
+    first = site.server()
+    second = site.follower(first.url)
+    node = site.client(first)
+    node.counter("hits").add(1)
+    until(lambda: second.value("list/1", "hits"), 1)
+    second.kill()
+    node.counter("hits").add(1)
+    node.sync(2, PATIENCE)
+    first.process.send_signal(signal.SIGSTOP)  # so the attempt to connect neither succeeds nor fails
+    done = second.start().command("backup", site.folder / "early")
+    first.process.send_signal(signal.SIGCONT)
+    assert done.returncode == 0 and "has not caught up" in done.stderr
+    until(lambda: second.status()["catching_up"], 0)
+    assert second.value("list/1", "hits") == 2
+    assert second.command("backup", site.folder / "late").stderr == ""
+
+
 def test_the_backup_of_a_follower_warns_that_its_partner_is_gone(site):
     first = site.server()
     second = site.follower(first.url)
