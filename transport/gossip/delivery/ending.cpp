@@ -6,6 +6,7 @@
 
 #include <utility>
 
+#include "transport/gossip/peers/hello_bits.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -272,6 +273,12 @@ void ending::on_request(peer& from, std::span<const version_vector::entry> missi
       if ((*my)->requested[from.id].raise(origin, sequence)) progressed(now);
     }
   }
+}
+
+void ending::on_answer(const confirmation& body, instant now) {
+  answered_at_ = now;
+  // A member confirms a copy only when it has saved all of it. `stop` leaves that to the member.
+  if ((body.standing & hello_bits::is_saving) != 0 && leave_ && !left(now)) leave_->moved = now;
 }
 
 void ending::progressed(instant now) {

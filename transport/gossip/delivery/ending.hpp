@@ -88,7 +88,7 @@ class ending {
   /// Takes the sequences after which a peer requests batches.
   void on_request(peer& from, std::span<const version_vector::entry> missing, instant now);
   /// Notes that a peer has answered an inquiry.
-  void on_answer(instant now) { answered_at_ = now; }
+  void on_answer(const confirmation& body, instant now);
   /// Notes that a peer has got more of this node's data, so that `leave` and `stop` go on.
   void progressed(instant now);
   /// Looks at both waits.

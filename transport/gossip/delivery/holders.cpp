@@ -5,6 +5,7 @@
 #include <chrono>
 #include <utility>
 
+#include "transport/gossip/peers/hello_bits.hpp"
 #include "transport/gossip/peers/own_keeper.hpp"
 
 namespace hearsay::gossip {
@@ -144,6 +145,7 @@ confirmation holders::answer(const inquiry& asked, instant now) {
       until != 0 && with_.peers.is_ahead(until, with_.peers.agreed_time(with_.identity.wall(), now)))
     body.expired_until = until;
   body.standing = (is_broken ? hello::cannot_save : 0) | (awaits_entries() ? hello::has_expired_early : 0);
+  if (with_.durability.is_behind(asked.batches, now)) body.standing |= hello_bits::is_saving;
   std::size_t room = with_.options.wire.frame_bytes / 4;
   for (const object_key& each : asked.written) {
     const std::uint64_t era = with_.objects.era(each.name);

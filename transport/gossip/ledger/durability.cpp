@@ -2,6 +2,7 @@
 #include "transport/gossip/ledger/durability.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 #include <vector>
 
@@ -154,6 +155,15 @@ std::uint64_t durability::saved(replica_id origin) {
   if (!with_.origins.all_folded().contains(origin)) return kept(origin);
   const auto whole = [&](const version_vector::entry& fold) { return kept(fold.origin) == fold.sequence; };
   return std::ranges::all_of(with_.versions.folds(), whole) ? kept(origin) : 0;
+}
+
+bool durability::is_behind(std::span<const version_vector::entry> batches, instant now) {
+  return storage_failure_.empty() && std::ranges::any_of(batches, [&](const version_vector::entry& each) {
+           const std::uint64_t next = stored(each.origin) + 1;
+           if (next > std::min(each.sequence, with_.origins.reached(each.origin))) return false;
+           const std::optional<instant> arrived = with_.log.time_of(each.origin, next);
+           return !arrived || *arrived + std::chrono::seconds(1) < now;
+         });
 }
 
 void durability::report_failure() {

@@ -36,6 +36,7 @@ class durability {
     const gossip::identity& identity;
     const gossip::origins& origins;
     const version_vector& versions;
+    const batch_log& log;
     object_table& objects;
     const gossip::gaps& gaps;
     std::optional<gossip::recorder>& recorder;
@@ -109,6 +110,9 @@ class durability {
     return std::ranges::all_of(batches,
                                [&](const auto& each) { return stored(each.origin) >= each.sequence; });
   }
+  /// True if the storage works, and has yet to confirm some of these batches that came with a copy, or more
+  /// than a second ago. A large copy takes many seconds to save.
+  bool is_behind(std::span<const version_vector::entry> batches, instant now);
 
   /// Ends the time in which the storage collects the batches of other nodes, because a peer waits for them.
   void hurry() {

@@ -94,8 +94,8 @@ struct ledger {
   // These parts remove expired data, and save the rest.
   gossip::retention retention{
       {options, events, identity, origins, objects, gaps, recorder, unbatched, ttls, flushes, tickets}};
-  gossip::durability durability{
-      {options, events, identity, origins, versions, objects, gaps, recorder, written, own, stamps, copied}};
+  gossip::durability durability{{options, events, identity, origins, versions, log, objects, gaps, recorder,
+                                 written, own, stamps, copied}};
 };
 
 }  // namespace hearsay::gossip

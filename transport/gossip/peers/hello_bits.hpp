@@ -22,5 +22,7 @@ inline constexpr std::uint64_t is_alone = has_latest_stamp << 1;
 inline constexpr std::uint64_t doubt_unit = is_alone << 1;
 /// See `standing::has_written`.
 inline constexpr std::uint64_t has_written = doubt_unit << 3;
+/// In the answer to `hello::asks_status`, and in `confirmation::standing`; see `durability::is_behind`.
+inline constexpr std::uint64_t is_saving = has_written << 1;
 
 }  // namespace hearsay::gossip::hello_bits

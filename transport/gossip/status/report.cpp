@@ -178,7 +178,8 @@ class member_report {
     if (known.shown) row.lag = known.lag;
     if (row.state == "alive") {
       const bool is_elsewhere = !is_job && !is_own_keeper(node_.options, remote);
-      if (is_elsewhere && !known.cannot_save && !known.incomplete && !may_have_ended(who, row.endpoint))
+      const bool keeps_what_it_shows = !known.cannot_save && !known.incomplete && !known.is_saving;
+      if (is_elsewhere && keeps_what_it_shows && !may_have_ended(who, row.endpoint))
         shared_until_ = std::max(shared_until_, known.complete_until);
       if (known.cannot_save) tell(problem_kind::member_behind, row.name, "it cannot save updates");
       if (!known.cannot_save && known.lag >= long_lag) to_.add(long_lag_of(row.name, known.lag));

@@ -172,6 +172,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
     if (!with_.seeds.none() && with_.catching_up.expects_data(with_.objects))
       answer.abilities |= hello_bits::expects_data;
     if (!missed_nodes(now).empty()) answer.abilities |= hello_bits::misses_nodes;
+    if (with_.durability.is_behind(with_.versions.entries(), now)) answer.abilities |= hello_bits::is_saving;
     answer.asked_at = body.asked_at;
     answer.time = wall;
     answer.release =
@@ -195,6 +196,7 @@ hello survey::on_hello(const peer& from, const hello& body, instant now) {
   known.misses_nodes = (body.abilities & hello_bits::misses_nodes) != 0;
   known.awaits_judge = (body.abilities & hello_bits::awaits_judge) != 0;
   known.expects_data = (body.abilities & hello_bits::expects_data) != 0;
+  known.is_saving = (body.abilities & hello_bits::is_saving) != 0;
   // The peer has read its clock between the question and now, so a delay never looks like a wrong clock.
   known.clock_offset = body.time > wall            ? limited_offset(body.time - wall)
                        : body.time < body.asked_at ? -limited_offset(body.asked_at - body.time)

@@ -39,7 +39,7 @@ class survey {
     const object_table& objects;
     const own_batches& own;
     const gossip::gaps& gaps;
-    const gossip::durability& durability;
+    gossip::durability& durability;
     peer_table& peers;
     outbox& out;
     const seed_list& seeds;
@@ -71,6 +71,7 @@ class survey {
     bool misses_nodes = false;                ///< see `hello_bits`
     bool awaits_judge = false;                ///< likewise
     bool expects_data = false;                ///< likewise
+    bool is_saving = false;                   ///< likewise
   };
 
   explicit survey(const needs& with) : with_(with) {}
