@@ -68,4 +68,14 @@ TEST_CASE("leave waits while a member saves the data, unless its disk fails") {
   CHECK(all.survives_power_failure() == !fails);
 }
 
+TEST_CASE("leave waits for a disk that is busy for a minute, and then does without it") {
+  const std::size_t count = GENERATE(2U, 3U);
+  members all(count);
+  all.disk_of(1).stuck = true;
+  all.write(0, set, 1);
+  const gossip::instant begun = all.now();
+  CHECK(all.leave(0) == (count == 3));
+  CHECK((all.now() > begun + 1min && all.now() < begun + 80s));
+}
+
 }  // namespace confirmation_scenes::slow_disks

@@ -175,7 +175,7 @@ void delivery::on_confirmation(replica_id sender, const confirmation& body, inst
       (body.holder != sender || body.asker != with_.identity.id()))
     return;
   if (body.asker != with_.identity.id()) return with_.inquiries.pass_on(sender, body);
-  with_.ending.on_answer(body, now);
+  with_.ending.on_answer(now);
   if (with_.holders.on_confirmation(body, now)) with_.ending.progressed(now);
   // It lacks something, and the rounds may not draw it for a while.
   const peer* const holder =

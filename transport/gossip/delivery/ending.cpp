@@ -6,7 +6,6 @@
 
 #include <utility>
 
-#include "transport/gossip/peers/hello_bits.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -93,13 +92,16 @@ leave_facts ending::facts_of_leave(const std::vector<replica_id>& heirs, bool la
                  .announced = my.handed_over};
   std::vector<replica_id> holding;
   for (const replica_id who : heirs) {
+    const holders::holder& heir = with_.holders.of(who);
     // It is no copy of all that this node has, so waiting for it is in vain.
     // Otherwise one full disk would keep all members from leaving.
-    if (with_.holders.has_expired_early(who) || with_.holders.of(who).cannot_save) continue;
+    if (with_.holders.has_expired_early(who) || heir.cannot_save) continue;
     const bool holds = with_.holders.holds(who, *my.own);
+    const bool is_expected = with_.waits.way_to(who) != nullptr && heir.silent_since > now - probe &&
+                             heir.saving_since > now - saving_patience;
     if (holds) holding.push_back(who);
-    if (holds || (with_.waits.way_to(who) != nullptr && with_.holders.of(who).silent_since > now - probe))
-      ++is.answering;
+    if (holds || is_expected) ++is.answering;
+    is.saving |= is_expected && heir.saving_since != instant::max();
   }
   is.holding = holding.size();
   is.relayed_kept = all_kept(my.relayed, holding);
@@ -139,8 +141,11 @@ void ending::proceed_leave(instant now) {
   const auto [step, needed] = judge_leave(is);
   my.over = step == leave_step::give_up || step == leave_step::end;
   if (step == leave_step::give_up) return;
-  if (step == leave_step::ask)
+  if (step == leave_step::ask) {
+    // A member confirms a large copy only when it has saved all of it.
+    if (is.saving && !is.announced) my.moved = now;
     return with_.waits.want(my, std::move(heirs), needed, {&*my.own, &my.relayed}, now);
+  }
   if (is.holding != 0) with_.waits.confirm(my.own->writes);
   with_.succession.on_delivered(now);
   if (step != leave_step::announce) return;
@@ -273,12 +278,6 @@ void ending::on_request(peer& from, std::span<const version_vector::entry> missi
       if ((*my)->requested[from.id].raise(origin, sequence)) progressed(now);
     }
   }
-}
-
-void ending::on_answer(const confirmation& body, instant now) {
-  answered_at_ = now;
-  // A member confirms a copy only when it has saved all of it. `stop` leaves that to the member.
-  if ((body.standing & hello_bits::is_saving) != 0 && leave_ && !left(now)) leave_->moved = now;
 }
 
 void ending::progressed(instant now) {

@@ -63,6 +63,8 @@ class ending {
   static constexpr duration stop_courtesy = std::chrono::milliseconds(200);
   /// Without a timeout, `stop` ends after this time in any case.
   static constexpr duration stop_limit = std::chrono::minutes(5);
+  /// `leave` waits so long for the disk of a member that has the data, and confirms nothing meanwhile.
+  static constexpr duration saving_patience = std::chrono::minutes(1);
 
   explicit ending(const needs& with) : with_(with) {}
 
@@ -88,7 +90,7 @@ class ending {
   /// Takes the sequences after which a peer requests batches.
   void on_request(peer& from, std::span<const version_vector::entry> missing, instant now);
   /// Notes that a peer has answered an inquiry.
-  void on_answer(const confirmation& body, instant now);
+  void on_answer(instant now) { answered_at_ = now; }
   /// Notes that a peer has got more of this node's data, so that `leave` and `stop` go on.
   void progressed(instant now);
   /// Looks at both waits.

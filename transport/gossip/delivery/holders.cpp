@@ -212,6 +212,8 @@ bool holders::on_confirmation(const confirmation& body, instant now) {
   if (is_own_keeper(with_.options, with_.peers.find(body.holder))) known.expired_until = 0;
   all &= !asked.batches.empty() || !has_expired_early(body.holder);
   known.silent_since = instant::max();
+  const bool is_saving = (body.standing & hello_bits::is_saving) != 0;
+  known.saving_since = !is_saving ? instant::max() : more ? now : std::min(known.saving_since, now);
   bool followed = true;
   for (std::size_t i = 0; i < body.erased.size(); ++i)
     followed &=
@@ -318,7 +320,7 @@ void holders::forget_plans() {
   for (auto& [who, each] : records_) {
     each.leaving.reset();
     each.asked.reset();
-    each.silent_since = instant::max();
+    each.silent_since = each.saving_since = instant::max();
     each.next_question = {};
   }
 }

@@ -71,6 +71,8 @@ class holders {
     bool cannot_save = false;         ///< its storage fails, so it may have lost what it has kept
     instant silent_since = instant::max();  ///< when the first question without an answer was sent
     instant next_question{0};               ///< the earliest time for it
+    /// Since then, its answers have had `hello_bits::is_saving`, and no further batches.
+    instant saving_since = instant::max();
   };
 
   explicit holders(const needs& with) : with_(with) {}

@@ -53,6 +53,7 @@ struct leave_facts {
   bool bequeathing = false;   ///< see `succession::is_ending`
   bool announced = false;     ///< the updates are handed over, and the wait is now for the announcement
   bool asked = false;         ///< another member has just sent an inquiry
+  bool saving = false;        ///< an heir that answers is writing the data to its disk
 };
 enum class leave_step : std::uint8_t { ask, give_up, linger, announce, end };
 struct leave_verdict {
