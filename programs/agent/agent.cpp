@@ -179,6 +179,9 @@ class agent {
       version = wanted.version_of_reply();
       if (wanted.command == operation::apply && !receive_json(client, wanted)) return false;
       if (node_.error() && wanted.command != operation::leave) std::rethrow_exception(node_.error());
+      // The other members take nothing that follows the handover, and this disk may be wiped.
+      if (ending_ && writes(wanted.command))
+        throw std::runtime_error("this agent is leaving, so nothing was done: use another one");
       const bool reaches_disk = wanted.wait == copies::majority ? role_.majority_is_stored : role_.resumes;
       if (wanted.wait != copies::none && !reaches_disk)
         throw std::invalid_argument("this agent has no disk, so nothing was done: start it with --data-dir");

@@ -11,6 +11,7 @@
 #include <cereal/types/vector.hpp>
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -91,6 +92,14 @@ enum class operation : std::uint8_t {
 constexpr bool is_for_backups(operation command) { return command >= operation::stream_export; }
 constexpr bool is_for_files(operation command) {
   return command >= operation::put_file && command <= operation::list_files;
+}
+/// True if a command changes shared data.
+constexpr bool writes(operation command) {
+  using enum operation;
+  constexpr std::array all{drop,    incr,        add,         remove, put,           erase,      invite,
+                           revoke,  rotate,      import_from, count,  put_file,      erase_file, append,
+                           replace, take_import, apply,       forget, stream_import, restore};
+  return std::ranges::find(all, command) != all.end();
 }
 /// What a command that writes waits for.
 enum class copies : std::uint8_t { none, disk, majority };
