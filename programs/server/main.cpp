@@ -129,8 +129,8 @@ std::optional<std::string> ask_server(const std::string& folder) {
 
 nlohmann::json status_if_any(const std::string& folder) try {
   return nlohmann::json::parse(ask_server(folder).value_or("{}"));
-} catch (const std::exception&) {  // a stopped process, or that of another user
-  return nlohmann::json::object();
+} catch (const std::exception& error) {  // a stopped process, or that of another user
+  return {{"problems", nlohmann::json::array({error.what()})}};
 }
 
 // Only the memory of the server knows whether its disk lacks what partners have confirmed. The backup has the

@@ -131,4 +131,20 @@ TEST_CASE_METHOD(one_server,
   }
 }
 
+TEST_CASE_METHOD(one_server,
+                 "a follower is also catching up after an outage that its connection has survived") {
+  server_machine& second = all.add_server();
+  const auto has_caught_up = [&] { return second.core->stats().catching_up == 0; };
+  second.follow(server);
+  device& ann = joined();
+  REQUIRE(all.run(10s, has_caught_up));
+  all.pause(all.connections_of(second).front(), second, all.now + 20s);
+  second.byte_time = duration(1s) / 20'000;
+  all.run(5s);
+  for (std::size_t i = 0; i < 100; ++i) ann.add(item(i, 2000)), all.run(100ms);
+  REQUIRE(ann.sync());
+  REQUIRE(all.run(2min, has_caught_up));
+  CHECK(second.stored_items("list").size() == 100);
+}
+
 }  // namespace spaces_test::follower_status_test

@@ -180,11 +180,22 @@ std::size_t partners::unknown() const {
       all_, [this](const auto& each) { return each.second.admitted && !is_known(each.first, each.second); }));
 }
 
+void partners::check_gap(server::connection which, partner& at) const {
+  if (at.silence > probe_pause) at.missed = gap::during_silence;
+  if (at.missed == gap::none || !is_known(which, at) || with_.comparisons.copying_from(which) != 0) return;
+  // No list names the spaces that have changed during a silence. Their frames arrive before the answer to the
+  // last probe. Version 0.4 answers none.
+  const bool has_all_frames = at.time.unanswered() == 0 || !processes_.contains(which);
+  if (at.missed == gap::before_list ||
+      (has_all_frames && with_.stats.comparing == 0 && !with_.table.has_waiting_frames()))
+    at.missed = gap::none;
+}
+
 std::size_t partners::catching_up() const {
   std::size_t unconnected = with_.options.follows.size(), copying = 0;
   for (const auto& [which, at] : all_) {
     if (at.admitted && at.dialled && unconnected != 0) --unconnected;
-    if (at.admitted && !at.copied) ++copying;
+    if (at.admitted && at.missed != gap::none) ++copying;
   }
   return unconnected + copying;
 }
@@ -301,7 +312,7 @@ void partners::tick(instant now) {
     }
     if (each.time.next() <= now) send_probe(which, each, now);
     each.clock_lead = each.time.lead(with_.options.time(), now);
-    each.copied |= is_known(which, each) && with_.comparisons.copying_from(which) == 0;
+    check_gap(which, each);
     if (answer_due(each) <= now) send_page(which, each);
     if (!may_request(which, each)) continue;
     if (each.next_page->empty()) each.overdue = now + list_patience;

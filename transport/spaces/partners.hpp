@@ -88,17 +88,20 @@ class partners {
   instant next() const;
 
  private:
+  // What this server may have missed of a partner, and has yet to copy.
+  enum class gap : std::uint8_t { none, before_list, during_silence };
+
   struct partner {
     std::string prefix;
     bool dialled = false, admitted = false, revoked = false;
     std::optional<grant> allowed{};  // of a partner that has dialled this server
     instant expires = instant::max();
     instant probe_at = instant::max();
-    duration silence{0};                      // at the last probe
-    instant stale_until{0};                   // see `notice_own_pause`
-    std::optional<std::string> next_page{};   // to request
-    bool listed = false;                      // its last page has arrived
-    bool copied = false;                      // the spaces in these pages are on the disk
+    duration silence{0};                     // at the last probe
+    instant stale_until{0};                  // see `notice_own_pause`
+    std::optional<std::string> next_page{};  // to request
+    bool listed = false;                     // its last page has arrived
+    gap missed = gap::before_list;
     bool lists_again = false;                 // after that page, since the clock has gone back
     instant overdue = instant::max();         // when its first page is
     std::optional<std::string> asked_page{};  // by it
@@ -114,6 +117,7 @@ class partners {
   void check_own_clock();
   bool is_only_link(const partner& at) const;
   bool is_known(server::connection which, const partner& at) const;
+  void check_gap(server::connection which, partner& at) const;
   bool may_request(server::connection which, const partner& at) const;
   instant answer_due(const partner& at) const;
   void send_page(server::connection to, partner& at);

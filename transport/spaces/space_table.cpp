@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cassert>
 
 namespace hearsay::spaces {
@@ -158,6 +159,10 @@ void space_table::on_rested(const std::string& name, server::connection partner,
 bool space_table::has_copied_pinned(server::connection partner) const {
   const loaded_space& live = *pinned_->live();
   return live.engine().has_caught_up_with(link{partner}.endpoint()) && live.is_settled();
+}
+
+bool space_table::has_waiting_frames() const {
+  return std::ranges::any_of(all_, [](const auto& each) { return !each.second->waiting.empty(); });
 }
 
 void space_table::repair(const std::string& name, bool accepts, instant now) {

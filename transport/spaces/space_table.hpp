@@ -89,6 +89,8 @@ class space_table {
   void on_rested(const std::string& name, server::connection partner, std::uint64_t vector, instant now);
   /// True if the pinned space has all that this partner had.
   bool has_copied_pinned(server::connection partner) const;
+  /// True if a frame waits until its space is read. O(spaces).
+  bool has_waiting_frames() const;
   /// See `server::repair`, and with `accepts`, `server::accept_damage`.
   void repair(const std::string& name, bool accepts, instant now);
 

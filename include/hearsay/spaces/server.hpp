@@ -72,8 +72,8 @@ struct server_stats {
   bool ready = true;                   ///< false during that time, unless it has other spaces to serve
   std::vector<std::string> damaged{};  ///< up to 100 spaces that it has found to have lost records
   std::vector<std::string> outages{};  ///< sentences about refusals that go on, and missing partners
-  /// The connections to other servers over which it has not yet copied all spaces. A server that it follows
-  /// also counts while it is not connected. Unlike `comparing`, this stays 0 when spaces change later.
+  /// The connections to other servers that are new or were silent, until it has copied what it has missed. A
+  /// server that it follows also counts while it is not connected. Ordinary updates leave this at 0.
   std::size_t catching_up = 0;
 };
 

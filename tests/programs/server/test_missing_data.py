@@ -246,6 +246,14 @@ def test_the_backup_of_a_follower_warns_until_it_has_what_it_has_missed(site):
     assert second.command("backup", site.folder / "late").stderr == ""
 
 
+def test_the_backup_of_a_server_that_hangs_warns(site):
+    server = site.server()
+    server.process.send_signal(signal.SIGSTOP)
+    done = server.command("backup", site.folder / "backup")
+    server.process.send_signal(signal.SIGCONT)
+    assert done.returncode == 0 and "does not answer" in done.stderr
+
+
 def test_the_backup_of_a_follower_warns_that_its_partner_is_gone(site):
     first = site.server()
     second = site.follower(first.url)
