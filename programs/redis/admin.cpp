@@ -135,8 +135,13 @@ void admin::answer_later(api::context* client, answer later) {
 void admin::members(api::context* client, const words& given) {
   require_usage(given.empty(), "HEARSAY.MEMBERS");
   std::vector<words> rows;
-  for (const auto& [name, server] : shared_.cluster().all())
+  const servers::list listed = shared_.cluster().all();
+  for (const auto& [name, server] : listed)
     rows.push_back({name, server.latest.profile.endpoint, std::string(to_string(server.latest.status))});
+  for (const absence& each : shared_.cluster().lost(listed)) {
+    if (std::ranges::none_of(rows, [&](const words& row) { return row.front() == each.name; }))
+      rows.push_back({each.name, each.endpoint, "dead"});
+  }
   reply_rows(client, rows);
 }
 

@@ -328,7 +328,8 @@ void bridge::watch_disk() {
 void bridge::remove_ended() {
   const std::int64_t now = std::min(trusted_time(), open_since_.load());
   flush();  // so the state has all writes until then
-  std::optional<std::int64_t> before;
+  deliveries_.watch();
+  std::optional<deliveries::progress> others;
   for (int steps = 0; steps < 16; ++steps) {
     std::int64_t latest = -never;
     const auto ended = state_.read([&](const keyspace& state) {
@@ -338,12 +339,19 @@ void bridge::remove_ended() {
     });
     deliveries_.announce(now, latest + keep_ended);
     if (ended.empty()) return;
-    if (!before) before = std::min(now, deliveries_.complete_until()) - keep_ended;
+    if (!others) others = deliveries_.look();
+    const std::int64_t before = std::min(now, others->complete_until) - keep_ended;
     bool removed = false;
     state_.update([&](keyspace& state, hearsay::replica& me) {
       apply_windows(state, me);
       for (const std::string& key : ended) {
-        if (unshown_.contains(key) || state.deadline_of(key) >= *before) continue;
+        const std::int64_t deadline = state.deadline_of(key);
+        // A lost server cannot extend a key that it has never got, so these do not pile up.
+        const auto may_extend = [&](const absence& each) {
+          return deadline >= each.delivered - keep_ended && state.has_content_from(key, each.events);
+        };
+        if (unshown_.contains(key) || deadline >= before || std::ranges::any_of(others->lost, may_extend))
+          continue;
         state.apply(me, key, {change::drop});
         removed = true;
       }

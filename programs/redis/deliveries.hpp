@@ -3,6 +3,9 @@
 
 #include <chrono>
 #include <cstdint>
+#include <set>
+#include <string>
+#include <vector>
 
 #include <hearsay/node.hpp>
 
@@ -19,26 +22,36 @@ namespace redis {
 /// to a server which has just been frozen. Times are milliseconds since the Unix epoch.
 class deliveries {
  public:
-  deliveries(const settings& given, hearsay::node& node, const servers& others,
-             hearsay::shared<keyspace> state);
+  struct progress {
+    /// The state has all that any server has written before this time of its own clock, except for these.
+    std::int64_t complete_until;
+    std::vector<absence> lost;
+  };
+
+  deliveries(const settings& given, hearsay::node& node, servers& others, hearsay::shared<keyspace> state);
 
   /// Announces that the state has this server's writes until `now`, if the last announcement is not after
   /// `needed`, or was made by a clock that was ahead. Does so every two seconds at most.
   void announce(std::int64_t now, std::int64_t needed);
   /// The same in any case.
   void announce(std::int64_t now);
-  /// The state has all that any server has written before this time of its own clock.
-  std::int64_t complete_until() const;
+  /// Also notes the `absence` of each server that has gone missing.
+  progress look();
+  /// Does only that, once a second at most.
+  void watch();
 
  private:
+  void note_absences(const servers::list& listed);
   std::int64_t delivered_by(const hearsay::membership::member& server) const;
 
   const settings& given_;
   hearsay::node& node_;
-  const servers& servers_;
+  servers& servers_;
   hearsay::shared<keyspace> state_;
   std::int64_t announced_ = 0;
-  std::chrono::steady_clock::time_point next_announcement_;
+  std::chrono::steady_clock::time_point next_announcement_, next_look_;
+  servers::list running_;        // at the last look
+  std::set<std::string> noted_;  // the lives of the servers that were missing then
 };
 
 }  // namespace redis

@@ -113,4 +113,22 @@ std::uint64_t keyspace::events_of(replica_id writer) const {
   return count;
 }
 
+std::map<std::uint64_t, std::uint64_t> keyspace::last_events() const {
+  std::map<std::uint64_t, std::uint64_t> last;
+  context_.for_each_replica([&](replica_id writer) { last[writer.value] = context_.max(writer); });
+  return last;
+}
+
+bool keyspace::has_content_from(const std::string& key,
+                                const std::map<std::uint64_t, std::uint64_t>& last) const {
+  bool has = false;
+  if (const entry* const found = find(key)) {
+    found->for_each_dot([&](replica_id by, interval run) {
+      const auto known = last.find(by.value);
+      has |= known != last.end() && run.lo <= known->second;
+    });
+  }
+  return has;
+}
+
 }  // namespace redis

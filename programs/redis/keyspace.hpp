@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <utility>
@@ -69,6 +70,10 @@ class keyspace : public hearsay::causal<keyspace, keys> {
   std::vector<std::string> ended(hearsay::dot& from, std::int64_t before) const;
   /// How many events of a writer have arrived, also if they were removed since.
   std::uint64_t events_of(hearsay::replica_id writer) const;
+  /// The number of the last event of each writer id.
+  std::map<std::uint64_t, std::uint64_t> last_events() const;
+  /// True if a key has content from before an earlier result of that function. O(content).
+  bool has_content_from(const std::string& key, const std::map<std::uint64_t, std::uint64_t>& last) const;
 
  private:
   struct link {

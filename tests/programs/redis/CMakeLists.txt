@@ -6,13 +6,14 @@ hearsay_add_test(redis_keyspace SOURCES test_keyspace.cpp ../../../programs/redi
 
 add_library(redis_faults MODULE faults.cpp)
 hearsay_warnings(redis_faults)
+target_link_libraries(redis_faults PRIVATE ${CMAKE_DL_LIBS})
 
 foreach(program IN ITEMS hearsay hearsay-pages hearsay-sim hearsay_redis) # ../installed needs them all
   if(TARGET ${program})
     add_dependencies(programs_tests ${program})
   endif()
 endforeach()
-set(parts rules operating trouble random)
+set(parts rules operating trouble absence random)
 if(HEARSAY_TEST_ALL)
   list(APPEND parts clients)
 endif()
@@ -22,7 +23,7 @@ foreach(server IN ITEMS redis valkey)
     continue()
   endif()
   if(server STREQUAL valkey)
-    list(REMOVE_ITEM parts trouble) # Valkey binds a module to the C library itself, past LD_PRELOAD
+    list(REMOVE_ITEM parts trouble absence) # Valkey binds a module to the C library itself, past LD_PRELOAD
   endif()
   foreach(part IN LISTS parts)
     hearsay_test(${server}.${part} HOST_NETWORK COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run ${HEARSAY_${server}} ${PROJECT_BINARY_DIR} test_${part})

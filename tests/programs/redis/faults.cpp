@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A library for LD_PRELOAD. It shifts the wall clock and stops the disk of a server, as servers.py writes to
+// A library for LD_PRELOAD. It shifts the clocks and stops the disk of a server, as servers.py writes to
 // the file `faults`.
+#include <dlfcn.h>
 #include <fcntl.h>
+#include <pthread.h>
 #include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
@@ -17,6 +19,7 @@ struct faults {
   std::int64_t clock_lead;  // in seconds
   std::int64_t slept;       // seconds that have passed, as while a machine sleeps
   std::int64_t disk_hangs;
+  std::int64_t ran;  // seconds that have passed by all clocks
 };
 const faults none{};
 const volatile faults* wanted = &none;
@@ -37,7 +40,17 @@ extern "C" int clock_gettime(clockid_t which, timespec* now) noexcept {
   if (which == CLOCK_REALTIME || which == CLOCK_REALTIME_COARSE) now->tv_sec += wanted->clock_lead;
   if (which == CLOCK_REALTIME || which == CLOCK_REALTIME_COARSE || which == CLOCK_BOOTTIME)
     now->tv_sec += wanted->slept;
+  now->tv_sec += wanted->ran;
   return failed;
+}
+
+extern "C" int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t which,
+                                      const timespec* until) {
+  static auto* const real =
+      reinterpret_cast<decltype(pthread_cond_clockwait)*>(dlsym(RTLD_NEXT, "pthread_cond_clockwait"));
+  timespec by_kernel = *until;
+  by_kernel.tv_sec -= wanted->ran;
+  return real(condition, mutex, which, &by_kernel);
 }
 
 extern "C" int gettimeofday(timeval* to, void*) noexcept {

@@ -28,12 +28,12 @@ class Server:
         self.preload = os.environ.get("REDIS_PRELOAD", "")
         if faults:
             self.preload += " " + os.environ["REDIS_FAULTS"]
-            (self.folder / "faults").write_bytes(bytes(24))
+            (self.folder / "faults").write_bytes(bytes(32))
 
-    def faults(self, clock=0, slept=0, disk_hangs=False):
-        """Sets the lead of its clock and the time that it has slept, in seconds, and stops its disk; see faults.cpp."""
+    def faults(self, clock=0, slept=0, disk_hangs=False, ran=0):
+        """Sets the lead of its clock and the times that it has slept and run, in seconds, and stops its disk; see faults.cpp."""
         with open(self.folder / "faults", "r+b") as file:
-            file.write(struct.pack("qqq", clock, slept, disk_hangs))
+            file.write(struct.pack("qqqq", clock, slept, disk_hangs, ran))
 
     def start(self):
         self.launch()
