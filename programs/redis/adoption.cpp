@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <fstream>
 #include <iomanip>
 #include <sstream>
@@ -58,6 +59,16 @@ void save_prefixes(const settings& given) {
   for (const std::string& each : given.prefixes) text << std::quoted(each) << '\n';
   if (!given.node.data_dir.empty() && saved_prefixes(given) != given.prefixes)
     program::write_file(given.node.data_dir + "/prefixes", text.str());
+}
+
+void forget_prefixes_without_data(const settings& given) {
+  namespace fs = std::filesystem;
+  if (saved_prefixes(given).empty()) return;
+  // From a log or a renamed database, the node recovers what it can, and reports the rest.
+  for (const fs::directory_entry& each : fs::directory_iterator(given.node.data_dir)) {
+    if (each.path().filename().string().starts_with("state.sqlite")) return;
+  }
+  fs::remove(given.node.data_dir + "/prefixes");
 }
 
 }  // namespace redis

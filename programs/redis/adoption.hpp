@@ -16,5 +16,7 @@ namespace redis {
 std::vector<std::string> keys_to_adopt(const settings& given, const database& redis);
 /// Notes in the folder that it has all keys with the current prefixes.
 void save_prefixes(const settings& given);
+/// Removes that note if somebody has removed the database. Call it before the node creates a new one.
+void forget_prefixes_without_data(const settings& given);
 
 }  // namespace redis

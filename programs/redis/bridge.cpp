@@ -41,6 +41,10 @@ hearsay::node_options bridge::with_events() {
   options.on_event = [this](const hearsay::gossip::event& event) {
     if (event.kind == event_kind::storage_failed || event.kind == event_kind::storage_recovered)
       on_storage_event(event);
+    // The folder may have been emptied, and the node has saved everything else again.
+    if (adopted_ &&
+        (event.kind == event_kind::storage_damaged || event.kind == event_kind::storage_recovered))
+      save_prefixes(given_);
   };
   return options;
 }
@@ -96,7 +100,7 @@ void bridge::require_working() {
 
 void bridge::start(const database& redis) {
   started_ = true;
-  const bool first = !std::exchange(adopted_, true);
+  const bool first = !adopted_;
   const auto adopted = first ? keys_to_adopt(given_, redis) : std::vector<std::string>();
   // Others may have deleted the keys of the folder. A new server would miss all keys, and a DEL there would
   // do nothing. And a key that the cluster has stays as it is, since the adopted copy of a counter would add
@@ -113,6 +117,7 @@ void bridge::start(const database& redis) {
   });
   if (!adopted.empty()) node_.sync();
   save_prefixes(given_);
+  adopted_ = true;
 }
 
 void bridge::stop(bool within_script) {

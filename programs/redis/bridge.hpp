@@ -107,6 +107,7 @@ class bridge {
   const settings given_;
   const std::function<void()> schedule_;
   std::atomic<bool> scheduled_ = false, news_ = false, failing_ = false;
+  std::atomic<bool> adopted_ = false;  // the first start of this process is over
   std::atomic<steady::time_point> scheduled_at_{};
   std::atomic<std::int64_t> open_since_ = never;  // the time of the first change in `open_`
   hearsay::wall_clock clock_{hearsay::system_milliseconds, hearsay::steady_milliseconds};  // ignores jumps
@@ -116,7 +117,6 @@ class bridge {
   std::set<std::string, std::less<>> evicted_;
   std::int64_t hidden_until_ = 0;  // Redis may lack the keys with an earlier deadline
   bool started_ = false;
-  bool adopted_ = false;  // the first start of this process is over
 
   std::mutex mutex_;  // guards the next four. It is taken after the lock of the state.
   std::deque<window> windows_;

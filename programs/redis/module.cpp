@@ -12,6 +12,7 @@
 #include <hearsay/version.hpp>
 
 #include "admin.hpp"
+#include "adoption.hpp"
 #include "bridge.hpp"
 #include "writes.hpp"
 
@@ -139,6 +140,7 @@ void load(api::context* context, const std::vector<std::string>& arguments) {
     throw std::runtime_error("a running server cannot begin to share keys: start it with 'loadmodule'");
   settings given(arguments);
   given.node.log = [](std::string_view line) { warn(std::string(line).c_str()); };
+  forget_prefixes_without_data(given);
   loaded = new parts(context, given);
   api::CreateCommand(context, "hearsay.write", on_write<true>, "write deny-oom no-monitor no-slowlog", 0, 0,
                      0);

@@ -141,6 +141,27 @@ class Operating(Case):
         until(lambda: a("MGET s:n t:k"), ["11", "precious"])
         until(lambda: "same 'prefix'" in b("INFO hearsay"))
 
+    def test_and_those_of_a_lost_database(self):
+        a = self.server()
+        a("SET k precious"), a("SAVE")
+        a.kill()
+        for each in a.folder.glob("hearsay/state.sqlite*"):
+            each.unlink()
+        self.assertRaisesRegex(RuntimeError, "existing adopt", a.start)
+        a.arguments += ["existing", "adopt"]
+        self.assertEqual(a.start()("GET k"), "precious")
+
+    def test_a_server_starts_again_after_it_has_filled_an_emptied_folder(self):
+        a = self.server()
+        a("SET k 1"), a("SAVE")
+        shutil.rmtree(a.folder / "hearsay")
+        (a.folder / "hearsay").mkdir()
+        until((a.folder / "hearsay/prefixes").exists)
+        a.process.terminate()
+        self.assertEqual(a.process.wait(), 0)
+        a.kill()
+        self.assertEqual(a.start()("GET k"), "1")
+
     def test_half_a_script_is_not_saved(self):
         a = self.server(config=["--busy-reply-threshold", "10"])
         with socket.create_connection(("127.0.0.1", a.port)) as stuck:
