@@ -83,7 +83,10 @@ bool bridge::has_peers() const {
          });
 }
 
-bool bridge::is_caught_up() const { return !has_peers() || node_.catch_up(0s, 0s); }
+bool bridge::is_caught_up() {
+  if (!has_peers()) return true;
+  return shows_cluster_ = node_.catch_up(0s, 0s) && (shows_cluster_ || !news_);
+}
 
 void bridge::fail(std::string why) {
   const std::lock_guard lock(mutex_);
@@ -184,12 +187,14 @@ void bridge::tick(const database& redis) {
   end_window();
   if (!news_ && !clock_went_back()) return;
   if (api::AvoidReplicaTraffic() != 0) return wake();  // CLIENT PAUSE: nothing may be written
+  const bool may_catch_up = !shows_cluster_ && node_.catch_up(0s, 0s);
   settled([&](keyspace& state, hearsay::replica&) {
     news_ = false;
     if (unshown_.take_replaced()) show_all(redis, state);
     if (clock_went_back()) show_hidden(redis, state);
     const auto most = slots_at_once * static_cast<std::size_t>(1 + given_.delay / 20ms);
     unshown_.take(most, [&](const auto& key, const auto& slots) { show(redis, state, key, slots); });
+    shows_cluster_ |= may_catch_up && !news_;  // a busy server has news again before the next INFO
   });
 }
 

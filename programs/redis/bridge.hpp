@@ -42,8 +42,8 @@ class bridge {
   servers& cluster() { return servers_; }
   /// The keys in the state, also those that Redis has evicted or that have just expired.
   std::size_t stored_keys() const;
-  /// Whether the state has what the other servers had at the start.
-  bool is_caught_up() const;
+  /// Whether Redis shows what the other servers had at the start.
+  bool is_caught_up();
   const settings& given() const { return given_; }
 
   /// Replaces the shared keys that Redis has loaded by those of the node, once that has caught up or given
@@ -117,6 +117,7 @@ class bridge {
   std::set<std::string, std::less<>> evicted_;
   std::int64_t hidden_until_ = 0;  // Redis may lack the keys with an earlier deadline
   bool started_ = false;
+  bool shows_cluster_ = false;  // Redis has shown all of the state since the node has caught up
 
   std::mutex mutex_;  // guards the next four. It is taken after the lock of the state.
   std::deque<window> windows_;

@@ -75,6 +75,20 @@ class Operating(Case):
         a.process.send_signal(signal.SIGCONT)
         until(lambda: b.client.info("hearsay")["hearsay_caught_up"], 1)
 
+    def test_a_server_has_caught_up_only_when_it_shows_the_keys(self):
+        a = self.server()
+        a("SET login ada")
+        a.process.send_signal(signal.SIGSTOP)
+        b = self.server("seed", a.endpoint)
+        b("CLIENT PAUSE 100000 WRITE")  # so the module can show nothing, as behind many other keys
+        a.process.send_signal(signal.SIGCONT)
+        until(lambda: a("HEARSAY.SYNC 2 1000"), 2)
+        self.server("seed", b.endpoint)  # this returns when it has caught up, for which it needs a node that has
+        self.assertEqual([b.client.info("hearsay")[f"hearsay_{each}"] for each in ("stored_keys", "caught_up")], [1, 0])
+        b("CLIENT UNPAUSE")
+        until(lambda: b.client.info("hearsay")["hearsay_caught_up"], 1)
+        self.assertEqual(b("GET login"), "ada")
+
     def test_a_failed_handover_is_logged(self):
         a = self.server()
         b = self.server("seed", a.endpoint)
