@@ -138,16 +138,14 @@ void admin::members(api::context* client, const words& given) {
   const servers::list listed = shared_.cluster().all();
   for (const auto& [name, server] : listed)
     rows.push_back({name, server.latest.profile.endpoint, std::string(to_string(server.latest.status))});
-  for (const absence& each : shared_.cluster().lost(listed)) {
-    if (std::ranges::none_of(rows, [&](const words& row) { return row.front() == each.name; }))
-      rows.push_back({each.name, each.endpoint, "dead"});
-  }
+  for (const auto& [name, endpoint] : shared_.missing().unlisted(listed))
+    rows.push_back({name, endpoint, "dead"});
   reply_rows(client, rows);
 }
 
 void admin::forget(api::context* client, const words& given) {
   require_usage(given.size() == 1, "HEARSAY.FORGET NAME");
-  shared_.cluster().forget(given[0]);
+  shared_.missing().forget(given[0]);
   api::ReplyWithSimpleString(client, "OK");
 }
 

@@ -32,7 +32,8 @@ bridge::bridge(const settings& given, std::function<void()> schedule)
       node_(with_events()),
       state_(node_.open<keyspace>("redis")),
       servers_(node_),
-      deliveries_(given_, node_, servers_, state_),
+      absences_(given_.node.name, node_, servers_, state_),
+      deliveries_(given_, node_, servers_, absences_, state_),
       worker_([this](const std::stop_token& stop) { work(stop); }) {}
 
 hearsay::node_options bridge::with_events() {
@@ -356,11 +357,11 @@ void bridge::remove_ended() {
       apply_windows(state, me);
       for (const std::string& key : ended) {
         const std::int64_t deadline = state.deadline_of(key);
-        // A lost server cannot extend a key that it has never got, so these do not pile up.
+        // A missing server cannot extend a key that it has never got, so later keys do not pile up.
         const auto may_extend = [&](const absence& each) {
-          return deadline >= each.delivered - keep_ended && state.has_content_from(key, each.events);
+          return deadline >= each.delivered - keep_ended && state.has_content_from(key, each.known);
         };
-        if (unshown_.contains(key) || deadline >= before || std::ranges::any_of(others->lost, may_extend))
+        if (unshown_.contains(key) || deadline >= before || std::ranges::any_of(others->missing, may_extend))
           continue;
         state.apply(me, key, {change::drop});
         removed = true;

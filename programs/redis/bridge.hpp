@@ -16,6 +16,7 @@
 
 #include <hearsay/node.hpp>
 
+#include "absences.hpp"
 #include "common_time.hpp"
 #include "database.hpp"
 #include "deliveries.hpp"
@@ -39,7 +40,8 @@ class bridge {
 
   hearsay::node& node() { return node_; }
   std::uint64_t discard_mark() const { return hearsay::detail::discard_mark(node_, state_.name()); }
-  servers& cluster() { return servers_; }
+  const servers& cluster() const { return servers_; }
+  absences& missing() { return absences_; }
   /// The keys in the state, also those that Redis has evicted or that have just expired.
   std::size_t stored_keys() const;
   /// Whether Redis shows what the other servers had at the start.
@@ -131,6 +133,7 @@ class bridge {
   hearsay::node node_;
   hearsay::shared<keyspace> state_;
   servers servers_;
+  absences absences_;
   common_time common_time_;
   deliveries deliveries_;  // of the worker
   std::jthread worker_;

@@ -9,9 +9,9 @@
 
 namespace redis {
 
-deliveries::deliveries(const settings& given, hearsay::node& node, servers& others,
+deliveries::deliveries(const settings& given, hearsay::node& node, const servers& others, absences& missing,
                        hearsay::shared<keyspace> state)
-    : given_(given), node_(node), servers_(others), state_(std::move(state)) {
+    : given_(given), node_(node), servers_(others), absences_(missing), state_(std::move(state)) {
   watch();
 }
 
@@ -37,46 +37,20 @@ void deliveries::announce(std::int64_t now) {
   announced_ = now;
 }
 
-// The node may drop a member at any moment, so all steps use the same list.
+// The node may drop a member at any moment, so both steps use the same list.
 deliveries::progress deliveries::look() {
   const servers::list listed = servers_.all();
-  note_absences(listed);
+  absences_.update(listed, [this](const auto& server) { return delivered_by(server); });
   std::int64_t until = announced_;
   for (const auto& [name, server] : listed) until = std::min(until, delivered_by(server.latest));
-  return {until, servers_.lost(listed)};
+  return {until, absences_.open()};
 }
 
 void deliveries::watch() {
   const auto steady = std::chrono::steady_clock::now();
   if (steady < next_look_) return;
   next_look_ = steady + std::chrono::seconds(1);
-  note_absences(servers_.all());
-}
-
-void deliveries::note_absences(const servers::list& listed) {
-  using namespace std::chrono_literals;
-  // After a long sleep of this machine, the node drops members before it finds them dead.
-  servers::list missing = std::exchange(running_, {});
-  std::set<std::string> left, lives;
-  for (const auto& [name, server] : listed) {
-    missing.erase(name);
-    if (server.latest.here()) {
-      running_.emplace(name, server);
-    } else if (server.latest.status == hearsay::membership::status::left && node_.catch_up(0s, 0s)) {
-      left.insert(name);  // before this process has caught up, that server may have started again long ago
-    } else {
-      missing.emplace(name, server);
-    }
-  }
-  for (const auto& [name, server] : missing) {
-    if (name == given_.node.name || !server.latest.profile.tags.contains(delivered_tag)) continue;
-    lives.insert(server.life());
-    if (noted_.contains(server.life())) continue;
-    servers_.note({name, server.latest.profile.endpoint, server.life(), delivered_by(server.latest),
-                   state_.read([](const keyspace& state) { return state.last_events(); })});
-  }
-  noted_ = std::move(lives);
-  servers_.end_absences(left);
+  look();
 }
 
 std::int64_t deliveries::delivered_by(const hearsay::membership::member& server) const {

@@ -3,12 +3,11 @@
 
 #include <chrono>
 #include <cstdint>
-#include <set>
-#include <string>
 #include <vector>
 
 #include <hearsay/node.hpp>
 
+#include "absences.hpp"
 #include "keyspace.hpp"
 #include "servers.hpp"
 #include "settings.hpp"
@@ -25,33 +24,32 @@ class deliveries {
   struct progress {
     /// The state has all that any server has written before this time of its own clock, except for these.
     std::int64_t complete_until;
-    std::vector<absence> lost;
+    std::vector<absence> missing;
   };
 
-  deliveries(const settings& given, hearsay::node& node, servers& others, hearsay::shared<keyspace> state);
+  deliveries(const settings& given, hearsay::node& node, const servers& others, absences& missing,
+             hearsay::shared<keyspace> state);
 
   /// Announces that the state has this server's writes until `now`, if the last announcement is not after
   /// `needed`, or was made by a clock that was ahead. Does so every two seconds at most.
   void announce(std::int64_t now, std::int64_t needed);
   /// The same in any case.
   void announce(std::int64_t now);
-  /// Also notes the `absence` of each server that has gone missing.
+  /// Also updates the `absences`.
   progress look();
-  /// Does only that, once a second at most.
+  /// Calls `look` once a second at most.
   void watch();
 
  private:
-  void note_absences(const servers::list& listed);
   std::int64_t delivered_by(const hearsay::membership::member& server) const;
 
   const settings& given_;
   hearsay::node& node_;
-  servers& servers_;
+  const servers& servers_;
+  absences& absences_;
   hearsay::shared<keyspace> state_;
   std::int64_t announced_ = 0;
   std::chrono::steady_clock::time_point next_announcement_, next_look_;
-  servers::list running_;        // at the last look
-  std::set<std::string> noted_;  // the lives of the servers that were missing then
 };
 
 }  // namespace redis

@@ -113,14 +113,13 @@ std::uint64_t keyspace::events_of(replica_id writer) const {
   return count;
 }
 
-std::map<std::uint64_t, std::uint64_t> keyspace::last_events() const {
-  std::map<std::uint64_t, std::uint64_t> last;
+event_numbers keyspace::last_events() const {
+  event_numbers last;
   context_.for_each_replica([&](replica_id writer) { last[writer.value] = context_.max(writer); });
   return last;
 }
 
-bool keyspace::has_content_from(const std::string& key,
-                                const std::map<std::uint64_t, std::uint64_t>& last) const {
+bool keyspace::has_content_from(const std::string& key, const event_numbers& last) const {
   bool has = false;
   if (const entry* const found = find(key)) {
     found->for_each_dot([&](replica_id by, interval run) {

@@ -17,6 +17,9 @@
 
 namespace redis {
 
+/// A number for each writer id.
+using event_numbers = std::map<std::uint64_t, std::uint64_t>;
+
 /// The readable part of a keyspace.
 class keys {
  public:
@@ -71,9 +74,9 @@ class keyspace : public hearsay::causal<keyspace, keys> {
   /// How many events of a writer have arrived, also if they were removed since.
   std::uint64_t events_of(hearsay::replica_id writer) const;
   /// The number of the last event of each writer id.
-  std::map<std::uint64_t, std::uint64_t> last_events() const;
+  event_numbers last_events() const;
   /// True if a key has content from before an earlier result of that function. O(content).
-  bool has_content_from(const std::string& key, const std::map<std::uint64_t, std::uint64_t>& last) const;
+  bool has_content_from(const std::string& key, const event_numbers& last) const;
 
  private:
   struct link {

@@ -33,7 +33,7 @@ class Absence(Case):
             most += 1
             until(lambda: server("SET", f"later{self.passed}", 1, "EX", 1), "OK")  # a jump makes the disk look slow for a moment
             until(lambda: server("HEARSAY.SYNC 1 60000"), 1)
-            self.let_pass(hour, server, *others)
+            self.let_pass(3 * hour, server, *others)
             return stored(server) < most
         until(frees_a_key)
 
@@ -71,6 +71,39 @@ class Absence(Case):
         self.let_pass(100 * hour, a, b)
         self.outlast_the_member(b.start(), a)
         self.assert_all_kept(a.start(), b)
+
+    def test_nor_does_one_that_gets_the_list_of_members_long_before_the_keys(self):
+        a, b = self.pair()
+        a("HEARSAY.ONLINE no")
+        for key in ("session", "quota", "token"):
+            b("PERSIST", key)
+        for each in range(200):
+            b("SET", each, "x" * 100_000)
+        self.assertEqual(b("HEARSAY.SYNC 1 60000"), 1)
+        b.kill()
+        b.start()  # so its announcements no longer name the process that has written
+        until(lambda: (statuses(a)["b"], statuses(b)["a"]), ("dead", "dead"))
+        self.outlast_the_member(a, b)
+        self.outlast_the_member(b, a)
+        a("HEARSAY.ONLINE yes")
+        until(lambda: a("EXISTS 0 199"), 2)
+        b("DEL", *range(200))
+        self.assert_all_kept(a, b)
+
+    def test_a_server_that_is_back_keeps_no_keys(self):
+        a, b = self.pair()
+        b.kill()
+        until(lambda: statuses(a)["b"], "dead")
+        self.outlast_the_member(a, b)
+        b.start()
+        until(lambda: self.let_pass(100, a, b) or (stored(a), stored(b)), (0, 0))
+
+    def test_nor_does_one_that_is_forgotten_right_after_its_shutdown(self):
+        a, b = self.pair()
+        b.process.terminate()
+        until(lambda: a("HEARSAY.FORGET b"), "OK")
+        self.let_pass(1000, a)
+        until(lambda: (sorted(statuses(a)), stored(a)), (["a"], 0))
 
     def test_a_new_server_waits_for_a_lost_one_too_until_that_is_forgotten(self):
         a, b = self.pair()
