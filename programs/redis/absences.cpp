@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <set>
 #include <stdexcept>
 #include <utility>
 
@@ -38,54 +39,56 @@ std::vector<absence> absences::open() const {
 
 std::map<std::string, std::string> absences::unlisted(const servers::list& listed) const {
   std::map<std::string, std::string> found;
-  for (const absence& each : all()) {
-    if (!each.brought && !listed.contains(each.name)) found[each.name] = each.endpoint;
+  for (const absence& each : open()) {
+    if (!listed.contains(each.name)) found[each.name] = each.endpoint;
   }
   return found;
 }
 
 // After a long sleep of this machine, the node drops members before it finds them dead.
-servers::list absences::take_vanished(const servers::list& listed) {
-  servers::list vanished = std::exchange(running_, listed);
-  std::erase_if(running_, [](const auto& each) { return !each.second.latest.here(); });
-  std::erase_if(vanished, [&](const auto& each) { return listed.contains(each.first); });
-  if (vanished.empty()) return vanished;
-  for (const auto& [id, member] : node_.known_members()) vanished.erase(member.profile.name);  // forgotten
-  return vanished;
+servers::list absences::vanished(const servers::list& listed) const {
+  servers::list found = running_;
+  std::erase_if(found, [&](const auto& each) { return listed.contains(each.first); });
+  if (found.empty()) return found;
+  for (const auto& [id, member] : node_.known_members()) found.erase(member.profile.name);  // forgotten
+  return found;
 }
 
 void absences::update(const servers::list& listed, const delivery_time& delivered_by) {
   using namespace std::chrono_literals;
-  servers::list missing = take_vanished(listed);
-  std::set<std::string> shut_down, lives;
+  servers::list running, shut_down, missing = vanished(listed);
   for (const auto& [name, server] : listed) {
-    if (server.latest.here()) continue;
     // Until this process has caught up, a server that has left may have started again long ago.
-    if (server.latest.status == hearsay::membership::status::left && node_.catch_up(0s, 0s)) {
-      shut_down.insert(server.life());
-    } else {
-      missing.emplace(name, server);
+    const bool has_left = server.latest.status == hearsay::membership::status::left && node_.catch_up(0s, 0s);
+    (server.latest.here() ? running : has_left ? shut_down : missing).emplace(name, server);
+  }
+  std::set<std::string> awaited;
+  for (const absence& each : all()) {
+    const auto left = shut_down.find(each.name);
+    if ((left != shut_down.end() && each.started <= left->second.latest.profile.since.value) ||
+        servers_.is_forgotten(each.life)) {
+      replace({each}, std::nullopt);
+    } else if (each.name == own_name_) {
+      if (!has_ended(each)) announce_return(each);
+    } else if (!each.brought) {
+      awaited.insert(each.name);
     }
   }
   for (const auto& [name, server] : missing) {
-    if (name == own_name_ || !server.latest.profile.tags.contains(delivered_tag)) continue;
-    lives.insert(server.life());
-    if (added_.contains(server.life())) continue;
-    add({name, server.latest.profile.endpoint, server.life(), delivered_by(server.latest),
-         state_.read([](const keyspace& state) { return state.last_events(); })});
+    // Each server that has just been in touch adds what it has. A later one would add keys that are unknown
+    // there.
+    if (server.latest.profile.tags.contains(delivered_tag) && name != own_name_ &&
+        (running_.contains(name) || !awaited.contains(name)))
+      add(server, delivered_by(server.latest));
   }
-  added_ = std::move(lives);
-  for (const absence& each : all()) {
-    if (shut_down.contains(each.life) || servers_.is_forgotten(each.life)) {
-      replace({each}, std::nullopt);
-    } else if (each.name == own_name_ && !has_ended(each)) {
-      announce_return(each);
-    }
-  }
+  running_ = std::move(running);
 }
 
-// An earlier absence may still be open, and a new server may add one before it has the keys.
-void absences::add(absence latest) {
+void absences::add(const servers::server& missing, std::int64_t delivered) {
+  const hearsay::membership::profile& about = missing.latest.profile;
+  absence latest{about.name,     about.endpoint,
+                 missing.life(), about.since.value,
+                 delivered,      state_.read([](const keyspace& state) { return state.last_events(); })};
   std::vector<absence> earlier = all();
   std::erase_if(earlier, [&](const absence& each) { return each.name != latest.name; });
   for (const absence& each : earlier) {

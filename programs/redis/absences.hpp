@@ -5,7 +5,6 @@
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -24,6 +23,7 @@ struct absence {
 
   std::string name, endpoint;
   std::string life;            ///< see `servers::server`
+  std::uint64_t started = 0;   ///< the timestamp of that process
   std::int64_t delivered = 0;  ///< its writes before this time had arrived
   event_numbers known{};       ///< it has no later events of the others
   /// The server itself sets this when it is back: how many events it has then.
@@ -56,8 +56,8 @@ class absences {
  private:
   std::vector<absence> all() const;
   bool has_ended(const absence& which) const;
-  servers::list take_vanished(const servers::list& listed);
-  void add(absence latest);
+  servers::list vanished(const servers::list& listed) const;
+  void add(const servers::server& missing, std::int64_t delivered);
   void announce_return(const absence& own);
   void replace(const std::vector<absence>& earlier, const std::optional<absence>& by);
 
@@ -66,8 +66,7 @@ class absences {
   servers& servers_;
   hearsay::shared<keyspace> state_;
   hearsay::shared<hearsay::or_set<absence>> shared_;
-  servers::list running_;        // at the last `update`
-  std::set<std::string> added_;  // the lives that were missing then
+  servers::list running_;  // at the last `update`
 };
 
 }  // namespace redis

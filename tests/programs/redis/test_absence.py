@@ -121,9 +121,37 @@ class Absence(Case):
         self.assertEqual(c("HEARSAY.FORGET b"), "OK")
         until(lambda: [(sorted(statuses(each)), stored(each)) for each in (a, c)], [(["a", "c"], 0)] * 2)
 
+    def kill_and_await_absence(self, server, watcher):
+        server.kill()
+        until(lambda: b"redis.absences" in (watcher.folder / "hearsay/state.sqlite-wal").read_bytes())  # no command shows that yet
+
+    def test_a_restart_keeps_no_further_keys_for_a_dead_server(self):
+        a, b = self.pair()
+        self.kill_and_await_absence(b, a)
+        a("SET unknown 1 EX 1")
+        self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
+        a.kill()
+        self.outlast_the_member(a.start())
+        until(lambda: self.let_pass(100, a) or stored(a), 3)
+
+    def test_a_dead_server_that_returns_only_to_shut_down_keeps_no_keys(self):
+        a, b = self.pair()
+        self.kill_and_await_absence(b, a)
+        self.let_pass(1000, a, b)
+        b.start().process.terminate()
+        self.assertEqual(b.process.wait(), 0)
+        until(lambda: (statuses(a)["b"], stored(a)), ("left", 0))
+
     def test_a_server_that_has_shut_down_keeps_no_keys_for_long(self):
         a, b = self.pair()
+        a("SET probe 1 EX 1")
+        self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
+        self.let_pass(40, a, b)
+        b.faults(ran=self.passed + 40)  # so only its last announcement lets the probe go
         b.process.terminate()
         self.assertEqual(b.process.wait(), 0)
+        until(lambda: statuses(a)["b"], "left")
+        self.let_pass(200, a)
+        until(lambda: stored(a), 3)  # it has seen that b has left, before the days below pass within a second
         self.outlast_the_member(a)
         until(lambda: (sorted(statuses(a)), stored(a)), (["a"], 0))
