@@ -75,8 +75,8 @@ void absences::update(const servers::list& listed, const delivery_time& delivere
     }
   }
   for (const auto& [name, server] : missing) {
-    // Each server that has just been in touch adds what it has. A later one would add keys that are unknown
-    // there.
+    // Each server that sees it go missing adds what it has. One that starts later has keys that the missing
+    // server cannot know.
     if (server.latest.profile.tags.contains(delivered_tag) && name != own_name_ &&
         (running_.contains(name) || !awaited.contains(name)))
       add(server, delivered_by(server.latest));
@@ -86,9 +86,8 @@ void absences::update(const servers::list& listed, const delivery_time& delivere
 
 void absences::add(const servers::server& missing, std::int64_t delivered) {
   const hearsay::membership::profile& about = missing.latest.profile;
-  absence latest{about.name,     about.endpoint,
-                 missing.life(), about.since.value,
-                 delivered,      state_.read([](const keyspace& state) { return state.last_events(); })};
+  absence latest{about.name, about.endpoint, missing.life(), about.since.value, delivered};
+  latest.known = state_.read([](const keyspace& state) { return state.last_events(); });
   std::vector<absence> earlier = all();
   std::erase_if(earlier, [&](const absence& each) { return each.name != latest.name; });
   for (const absence& each : earlier) {
@@ -121,8 +120,9 @@ void absences::forget(const std::string& name) {
   bool is_listed = !unlisted(servers_.all()).contains(name);
   if (!is_listed) {
     try {
-      node_.forget(name);                     // so that it no longer dials that address
-      is_listed = true;                       // as one that has left
+      // The node stops dialling that address, and lists the name as one that has left.
+      node_.forget(name);
+      is_listed = true;
     } catch (const std::invalid_argument&) {  // this node has never met that server
     }
   }

@@ -11,9 +11,7 @@ namespace redis {
 
 deliveries::deliveries(const settings& given, hearsay::node& node, const servers& others, absences& missing,
                        hearsay::shared<keyspace> state)
-    : given_(given), node_(node), servers_(others), absences_(missing), state_(std::move(state)) {
-  watch();
-}
+    : given_(given), node_(node), servers_(others), absences_(missing), state_(std::move(state)) {}
 
 void deliveries::announce(std::int64_t now, std::int64_t needed) {
   const auto steady = std::chrono::steady_clock::now();

@@ -6,6 +6,11 @@ from test_trouble import statuses, stored
 hour = 3600
 
 
+def await_absence(server):
+    """No command shows an absence while the list of members still has its server."""
+    until(lambda: any(b"redis.absences" in each.read_bytes() for each in server.folder.glob("hearsay/state.sqlite*")))
+
+
 class Absence(Case):
     def pair(self):
         self.passed = 0
@@ -69,7 +74,8 @@ class Absence(Case):
         self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
         a.kill()
         self.let_pass(100 * hour, a, b)
-        self.outlast_the_member(b.start(), a)
+        await_absence(b.start())
+        self.outlast_the_member(b, a)
         self.assert_all_kept(a.start(), b)
 
     def test_nor_does_one_that_gets_the_list_of_members_long_before_the_keys(self):
@@ -121,13 +127,10 @@ class Absence(Case):
         self.assertEqual(c("HEARSAY.FORGET b"), "OK")
         until(lambda: [(sorted(statuses(each)), stored(each)) for each in (a, c)], [(["a", "c"], 0)] * 2)
 
-    def kill_and_await_absence(self, server, watcher):
-        server.kill()
-        until(lambda: b"redis.absences" in (watcher.folder / "hearsay/state.sqlite-wal").read_bytes())  # no command shows that yet
-
     def test_a_restart_keeps_no_further_keys_for_a_dead_server(self):
         a, b = self.pair()
-        self.kill_and_await_absence(b, a)
+        b.kill()
+        await_absence(a)
         a("SET unknown 1 EX 1")
         self.assertEqual(a("HEARSAY.SYNC 1 60000"), 1)
         a.kill()
@@ -136,7 +139,8 @@ class Absence(Case):
 
     def test_a_dead_server_that_returns_only_to_shut_down_keeps_no_keys(self):
         a, b = self.pair()
-        self.kill_and_await_absence(b, a)
+        b.kill()
+        await_absence(a)
         self.let_pass(1000, a, b)
         b.start().process.terminate()
         self.assertEqual(b.process.wait(), 0)
