@@ -11,6 +11,7 @@ import tempfile
 
 import redis
 from servers import Case, Server, until
+from support import remove_in_use
 
 
 def first_answer(starting, peer, command):
@@ -168,7 +169,7 @@ class Operating(Case):
     def test_a_server_starts_again_after_it_has_filled_an_emptied_folder(self):
         a = self.server()
         a("SET k 1"), a("SAVE")
-        shutil.rmtree(a.folder / "hearsay")
+        remove_in_use(a.folder / "hearsay")
         (a.folder / "hearsay").mkdir()
         until((a.folder / "hearsay/prefixes").exists)
         a.process.terminate()

@@ -4,7 +4,6 @@ import base64
 import http.server
 import os
 import select
-import shutil
 import signal
 import socket
 import subprocess
@@ -14,7 +13,7 @@ import pytest
 
 import hearsay
 from servers import problems
-from support import PATIENCE, line_of, output_of, script, until
+from support import PATIENCE, line_of, output_of, remove_in_use, script, until
 
 
 @pytest.mark.skipif(not os.path.exists("/usr/sbin/nginx"), reason="nginx is missing")
@@ -172,7 +171,7 @@ def test_a_client_leaves_although_it_has_the_bytes_of_an_erased_file(site):
 def test_leave_of_a_client_returns_false_if_its_disk_fails(site):
     node = site.client(site.server(), data_dir=site.folder / "ann")
     node.sync(2, PATIENCE)
-    shutil.rmtree(site.folder / "ann")
+    remove_in_use(site.folder / "ann")
     has_written = False  # if the node has already met the fault, it refuses the write, and loses nothing
     with pytest.raises(hearsay.StorageError):
         node.counter("hits").add(1)

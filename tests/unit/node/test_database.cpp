@@ -64,7 +64,7 @@ TEST_CASE_METHOD(temporary_folder, "sync does not count a copy in a folder that 
   hearsay::node node(options);
   node.open<hearsay::g_counter>("count").update(plus(1));
   REQUIRE(node.sync(1, deadline).enough);
-  std::filesystem::remove_all(path);
+  std::filesystem::rename(path, parent.path("removed"));  // the node would fill a folder that is only empty
   REQUIRE(eventually([&] { return !node.health().empty(); }));
   CHECK_THROWS_AS(node.sync(1, deadline), hearsay::gossip::storage_error);
 }
