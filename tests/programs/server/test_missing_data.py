@@ -212,12 +212,17 @@ def test_a_server_does_not_start_empty_after_a_restore_that_has_failed(site):
     assert "first" in server.start().value("list/1", "notes")
 
 
-def test_the_backup_of_a_follower_that_cannot_save_fails(site):
+def partners_with_one_hit(site):
     first = site.server()
     second = site.follower(first.url)
     node = site.client(first)
     node.counter("hits").add(1)
     until(lambda: second.value("list/1", "hits"), 1)
+    return first, second, node
+
+
+def test_the_backup_of_a_follower_that_cannot_save_fails(site):
+    first, second, node = partners_with_one_hit(site)
     assert second.command("backup", site.folder / "before").returncode == 0
     resource.prlimit(second.process.pid, resource.RLIMIT_FSIZE, (0, resource.RLIM_INFINITY))
     node.counter("hits").add(1)
@@ -229,11 +234,7 @@ def test_the_backup_of_a_follower_that_cannot_save_fails(site):
 
 
 def test_the_backup_of_a_follower_warns_until_it_has_what_it_has_missed(site):
-    first = site.server()
-    second = site.follower(first.url)
-    node = site.client(first)
-    node.counter("hits").add(1)
-    until(lambda: second.value("list/1", "hits"), 1)
+    first, second, node = partners_with_one_hit(site)
     second.kill()
     node.counter("hits").add(1)
     node.sync(2, PATIENCE)
