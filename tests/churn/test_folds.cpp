@@ -169,6 +169,31 @@ TEST_CASE("a long sync succeeds although its node has forgotten an earlier id me
   CHECK(all.run_until(all.now() + 30s, [&] { return copies->enough; }));
 }
 
+TEST_CASE("a long sync succeeds although a peer that was away brings a part of an earlier id back") {
+  site all(true, {.max_origins = 32});
+  all.count(0);
+  all.run_for(1s);
+  const hearsay::replica_id earlier = all[0].self().id();
+  all.crash(2);
+  all.count(0);
+  all.run_for(1s);
+  const std::uint64_t last = all[0].versions().at(earlier);
+  all.restart_with_data(0, all.options_for("n0"));
+  const auto copies = all[0].sync(4, all.now());
+  for (const int jobs : {12, 12, 12, 4}) {
+    all.run_jobs(jobs);
+    all.run_for(40s);
+  }
+  REQUIRE(all[0].versions().at(earlier) == 0);
+
+  all.restart_with_data(2, all.options_for("n2"));
+  REQUIRE(all.run_until(all.now() + 30s, [&] { return all[0].versions().at(earlier) != 0; }));
+  REQUIRE((all[0].versions().at(earlier) < last && !copies->enough));
+  all.start_job();
+  CHECK(all.run_until(all.now() + 30s, [&] { return copies->enough; }));
+  CHECK(all[0].versions().at(earlier) != 0);  // a further fold would end the wait, too
+}
+
 TEST_CASE("a copy does not wait for an entry that its peer has folded meanwhile") {
   site all(false, {.chunk_bytes = 200});
   all.run_jobs(40);

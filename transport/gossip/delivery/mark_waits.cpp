@@ -27,7 +27,19 @@ bool mark_waits::take_mark(wait& of) {
   }
   if (!of.own && with_.flushes.has_flushed(of.touches))
     of.own = {with_.own.last_batches(), with_.written.number};
+  if (of.own) follow_folds(*of.own);
   return of.own.has_value();
+}
+
+// During a long wait, this node may fold and forget an earlier id of its own. If a peer that was away then
+// brings back the first batches of that id, only the folds stand for the rest.
+void mark_waits::follow_folds(mark& own) const {
+  const auto is_back_in_part = [this](const version_vector::entry& each) {
+    const std::uint64_t listed = with_.versions.at(each.origin);
+    return listed != 0 && listed < each.sequence && with_.own.find({each.origin, each.sequence}) == nullptr;
+  };
+  if (with_.versions.folds().empty() || std::erase_if(own.batches, is_back_in_part) == 0) return;
+  std::ranges::copy(with_.versions.folds(), std::back_inserter(own.batches));
 }
 
 bool mark_waits::is_saved(const mark& updates) const {

@@ -110,6 +110,7 @@ class mark_waits {
   /// @}
 
  private:
+  void follow_folds(mark& own) const;
   void ask(replica_id who, std::span<const mark* const> marks, bool retires, instant now);
 
   const needs with_;
