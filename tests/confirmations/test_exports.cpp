@@ -165,7 +165,7 @@ TEST_CASE("an export names a dead member that the list has forgotten, until the 
   CHECK_THAT(all.warning_of_export(0), Catch::EndsWith(": " + members::name(2)));
   all.add(all.options);
   all.run_for(5s);
-  CHECK_THAT(all.warning_of_export(3), Catch::Contains("dead member of"));
+  CHECK_THAT(all.warning_of_export(3), Catch::EndsWith(": " + members::name(2)));
   all[0].forget(members::name(2), all.now());
   all.run_for(5s);
   CHECK(all.warning_of_export(3).empty());

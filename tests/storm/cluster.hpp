@@ -83,6 +83,7 @@ class cluster : public deployment {
   copies heirs_since(moment then, const process& of, bool also_memories) const;
   void export_amid_faults(process& at);
   void export_at_new_node();
+  void replace_without_seed(const process& away);
   void export_without_old_member();
   void export_after_absence();
   void interrupt_first_copy();

@@ -160,6 +160,24 @@ bool cluster::has_three_disks() {
   return named_ && lasting_ == 3 && std::ranges::all_of(processes, is_plain);
 }
 
+// Replaces the two other members, one after the other, by machines whose only seed is the other one.
+void cluster::replace_without_seed(const process& away) {
+  const std::vector<std::string> seeds = options_.seeds;
+  for (process& each : processes) {
+    if (!each.lasting) kill(each);
+  }
+  for (const std::size_t which : {1U, 2U}) {
+    process& each = processes.at(which);
+    note(each.name, "is replaced without the seed", away.name);
+    replace(each);
+    options_.seeds = {processes.at(3 - which).name};
+    start(each);
+    require(run(15min, [&] { return each.node->caught_up(); }), "a new member does not catch up");
+    run(1min);
+  }
+  options_.seeds = seeds;
+}
+
 // The exporting node does not list the member with the last write: it has forgotten it, or never met it.
 void cluster::export_without_old_member() {
   process &away = processes.front(), &exporter = processes.at(1);
@@ -176,6 +194,7 @@ void cluster::export_without_old_member() {
   } else {
     run(1min);
     network.sleep_for(30h);
+    if (destroys && draw.one_in(2)) run(2h), replace_without_seed(away);
   }
   run(3min);
   note(exporter.name, "exports without an old member");

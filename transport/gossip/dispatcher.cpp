@@ -106,7 +106,8 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     if (with_.peers.is_reader(from->id)) return serve_reader(*from, frame, now);
   }
   assert(!with_.peers.is_reader(frame.sender) && "all parts believe the sender from here on");
-  if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, with_.options.wire), now);
+  if (kind == kind::hello)
+    return on_hello(frame.sender, read<full_hello>(frame.body, with_.options.wire), now);
   if (with_.group) with_.group->heard(frame.sender, now);
   const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
   if (kind == kind::inquiry) return with_.inquiries.on_inquiry(frame.sender, body(inquiry()), now);
@@ -220,7 +221,8 @@ void dispatcher::come_back(instant now) {
   with_.comparison.hold_back(now);
 }
 
-void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
+void dispatcher::on_hello(replica_id sender, full_hello all, instant now) {
+  const hello& body = all.said;
   if (body.endpoint.empty() || body.endpoint.size() > with_.options.max_name_bytes) {
     throw decode_error("the endpoint in a hello is empty, or longer than max_name_bytes allows");
   }
@@ -242,6 +244,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   remote->takes_updates = (body.abilities & hello::takes_updates) != 0;
   remote->takes_pushes = (body.abilities & hello::takes_pushes) != 0;
   if (body.time != 0) with_.clocks.on_time(*remote, body.time, now);
+  const bool is_new = !with_.standings.own().has_data();
   with_.accepted.on_hello(*remote, body, now);
   with_.catching_up.on_hello(*remote, body, now);
   with_.delivery.on_hello(sender, body);
@@ -250,6 +253,10 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   with_.rounds.on_hello(sender);
   with_.seeds.on_hello(sender, body.endpoint, now);
   with_.contacts.found({}, body.endpoint);
+  // A node that was away for a day also misses the members that have left meanwhile. So a node with data
+  // believes only its seeds, or each laptop could make all nodes report these.
+  if (with_.group && !all.lost.empty() && (is_new || with_.seeds.nodes().contains(sender)))
+    with_.group->inherit(std::move(all.lost));
   if (!fresh) return;
   with_.events.add(event_kind::peer_joined, sender, {}, body.endpoint);
   welcome(*remote, now);

@@ -145,11 +145,11 @@ struct engine_parts {
                                      ledger.retention, ledger.durability, peers, out, seeds, contacts,
                                      comparison, folds, joining, holders, group, delivery, policy},
                                     [this](replica_id who) { return forgotten(who); }};
-  gossip::dispatcher dispatcher{{options,    stats,      events,      identity,  ledger.origins, peers,
-                                 out,        fragments,  seeds,       presences, contacts,       answers,
-                                 comparison, joining,    catching_up, dead,      folds,          rounds,
-                                 tickets,    succession, group,       inquiries, ending,         delivery,
-                                 clocks,     accepted,   ids,         policy,    limits,         survey}};
+  gossip::dispatcher dispatcher{
+      {options,  stats,     events,   identity,  ledger.origins, peers,      out,       fragments,
+       seeds,    presences, contacts, standings, answers,        comparison, joining,   catching_up,
+       dead,     folds,     rounds,   tickets,   succession,     group,      inquiries, ending,
+       delivery, clocks,    accepted, ids,       policy,         limits,     survey}};
 
  private:
   loaded load_storage(start how, instant now);

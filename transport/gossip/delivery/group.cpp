@@ -309,6 +309,21 @@ void group::on_hello(replica_id peer, const std::string& endpoint, instant now) 
   detector_.greeted(peer, endpoint, now);
 }
 
+void group::inherit(std::vector<saved_contacts::lost_peer> members) {
+  const auto named = known().by_name();
+  std::erase_if(members, [&](const saved_contacts::lost_peer& each) {
+    // The peer may have yet to hear that the member is back, was replaced, or was forgotten by the operator.
+    const auto refutes = [&](const auto& entry) {
+      const membership::member& listed = entry.second->second;
+      return listed.status != membership::status::dead &&
+             (listed.profile.name == each.name || listed.profile.endpoint == each.endpoint);
+    };
+    return each.name.empty() || !membership::profile{each.name, each.endpoint, {}, {}}.fault().empty() ||
+           std::ranges::any_of(named, refutes);
+  });
+  with_.contacts.add(std::move(members));
+}
+
 void group::moved(instant now) {
   with_.rounds.introduce_until(now + introduction);
   detector_.moved(with_.options.endpoint, now);

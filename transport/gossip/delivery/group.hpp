@@ -125,6 +125,8 @@ class group {
   void moved(instant now);
   /// Reports that a peer said hello.
   void on_hello(replica_id peer, const std::string& endpoint, instant now);
+  /// Takes over the members that a peer has lost, unless this node knows better.
+  void inherit(std::vector<saved_contacts::lost_peer> members);
   /// Makes a member a peer again that was believed to be dead and has sent a frame. Returns null if it is
   /// unknown or has left.
   peer* restore_peer(replica_id sender, instant now);

@@ -22,6 +22,7 @@ std::uint64_t milliseconds_in(duration time) {
 contacts::contacts(const needs& with, saved_contacts saved, instant now)
     : with_(with), all_(std::move(saved)), saved_last_(all_.last), next_hello_(now + hello_pause) {
   check("this node was away", all_.last);
+  tell();
 }
 
 // The longest absence that the program has promised, in milliseconds. 0 if there is none to break.
@@ -65,6 +66,21 @@ void contacts::lost(const std::string& name, const std::string& endpoint) {
   save();
 }
 
+void contacts::add(std::vector<saved_contacts::lost_peer> members) {
+  const std::vector<saved_contacts::lost_peer> before = all_.lost;
+  for (saved_contacts::lost_peer& each : members) {
+    const auto is_same = [&](const auto& own) {
+      return own.name == each.name || own.endpoint == each.endpoint;
+    };
+    each.since = std::min(each.since, with_.identity.wall());
+    if (std::ranges::none_of(all_.lost, is_same)) all_.lost.push_back(std::move(each));
+  }
+  std::ranges::stable_sort(all_.lost, {}, &saved_contacts::lost_peer::since);
+  all_.lost.erase(all_.lost.begin(),
+                  all_.lost.end() - std::min<std::ptrdiff_t>(std::ssize(all_.lost), most_lost));
+  if (all_.lost != before) save();
+}
+
 void contacts::found(const std::string& name, const std::string& endpoint) {
   const auto back = [&](const saved_contacts::lost_peer& each) {
     const bool same = each.endpoint == endpoint || (!name.empty() && each.name == name);
@@ -77,6 +93,22 @@ void contacts::found(const std::string& name, const std::string& endpoint) {
 void contacts::save() {
   saved_last_ = promised() == 0 ? 0 : all_.last;  // without a promise, nothing keeps it current
   with_.durability.save_contacts({saved_last_, all_.lost});
+  tell();
+}
+
+void contacts::tell() {
+  constexpr std::size_t number_bytes = 16;  // for the time and the lengths of the strings
+  // The other half of a frame is for the rest of the hello.
+  const std::size_t room = std::min(most_told_bytes, with_.options.wire.frame_bytes / 2);
+  std::vector<saved_contacts::lost_peer> told;
+  std::size_t size = 0;
+  for (auto each = all_.lost.rbegin(); each != all_.lost.rend(); ++each) {
+    if (each->name.empty()) continue;
+    size += each->name.size() + each->endpoint.size() + number_bytes;
+    if (size > room || told.size() == with_.options.wire.elements) break;
+    told.push_back(*each);
+  }
+  with_.out.set_lost(std::move(told));
 }
 
 void contacts::tick(instant now) {

@@ -22,7 +22,10 @@ namespace hearsay::gossip {
 /// partition would end only through a seed. It also reports `storage_old` if a node was away for longer than
 /// `options::keep_removals` has promised.
 ///
-/// > The storage gets each change of the lost peers.
+/// The answers to hellos name the lost members, so that these outlast the nodes that have known them; see
+/// `group::inherit`.
+///
+/// > The storage and the outbox get each change of the lost peers.
 class contacts {
  public:
   struct needs {
@@ -35,6 +38,8 @@ class contacts {
 
   /// Beyond this number of lost peers, the oldest is forgotten.
   static constexpr std::size_t most_lost = 256;
+  /// The answer to a hello names the latest lost members, up to this size.
+  static constexpr std::size_t most_told_bytes = 8 << 10;
 
   /// Continues with what an earlier process has saved.
   contacts(const needs& with, saved_contacts saved, instant now);
@@ -44,6 +49,8 @@ class contacts {
   bool heard();
   /// Notes that a member has died without a successor, or that a seed has fallen silent.
   void lost(const std::string& name, const std::string& endpoint);
+  /// Adds the members that another node has lost, unless their names or endpoints are here already.
+  void add(std::vector<saved_contacts::lost_peer> members);
   /// Notes that a node with this name, or at this endpoint, is there. O(lost peers).
   void found(const std::string& name, const std::string& endpoint);
 
@@ -64,6 +71,7 @@ class contacts {
   std::uint64_t promised() const;
   void check(const std::string& who, std::uint64_t since);
   void save();
+  void tell();
 
   const needs with_;
   saved_contacts all_;

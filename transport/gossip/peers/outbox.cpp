@@ -21,6 +21,16 @@ void outbox::send(const std::string& endpoint, kind kind, std::span<const std::b
   frames_.push_back({endpoint, std::move(frame)});
 }
 
+void outbox::send(const std::string& endpoint, hello body) {
+  body.abilities |= hello::of_engine | standing_.bits();
+  if (keeper_.contains(endpoint)) body.abilities |= hello::takes_pushes;
+  if (latest_stamp_ != 0 && body.asked_at == 0 && body.release == 0)
+    body.abilities |= hello_bits::has_latest_stamp, body.asked_at = latest_stamp_;
+  full_hello all{std::move(body)};
+  if (all.said.answer) all.lost = lost_;
+  send(endpoint, all);
+}
+
 bool outbox::add_to_update(const std::string& endpoint, replica_id reader, const inquiry& asked) {
   const auto is_for_it = [&](const outgoing& each) { return each.endpoint == endpoint; };
   const auto last = std::find_if(frames_.rbegin(), frames_.rend(), is_for_it);

@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include <hearsay/crdt/bytes.hpp>
 #include <hearsay/gossip/event.hpp>
@@ -17,6 +18,7 @@
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/wire/codec.hpp>
 
+#include "transport/gossip/peers/full_hello.hpp"
 #include "transport/gossip/peers/hello_bits.hpp"
 #include "transport/gossip/peers/standing.hpp"
 
@@ -41,14 +43,8 @@ class outbox {
     body.check = checksum(wire::encode(body));
     send(endpoint, body);
   }
-  /// Queues a hello, with the abilities and the standing of this engine.
-  void send(const std::string& endpoint, hello body) {
-    body.abilities |= hello::of_engine | standing_.bits();
-    if (keeper_.contains(endpoint)) body.abilities |= hello::takes_pushes;
-    if (latest_stamp_ != 0 && body.asked_at == 0 && body.release == 0)
-      body.abilities |= hello_bits::has_latest_stamp, body.asked_at = latest_stamp_;
-    send(endpoint, hello::id, wire::encode(body));
-  }
+  /// Queues a hello, with the abilities and the standing of this engine. An answer also has its lost members.
+  void send(const std::string& endpoint, hello body);
   /// Queues a hello that asks for the status of a peer. The answer repeats `asked_at`.
   void ask_status(const std::string& endpoint, std::uint64_t asked_at) {
     send(endpoint,
@@ -79,6 +75,8 @@ class outbox {
   void set_latest_stamp(std::uint64_t time) { latest_stamp_ = time; }
   /// Changes the standing in all later frames.
   void set_standing(const standing& own) { standing_ = own; }
+  /// Changes `full_hello::lost` in all later answers.
+  void set_lost(std::vector<saved_contacts::lost_peer> members) { lost_ = std::move(members); }
 
   /// Removes and returns the oldest frame. Returns nothing if the queue is empty.
   std::optional<outgoing> poll();
@@ -90,6 +88,7 @@ class outbox {
   standing standing_;
   std::uint64_t latest_stamp_ = 0;
   std::set<std::string> keeper_;  // the one that is dialled, and the one that it announces
+  std::vector<saved_contacts::lost_peer> lost_;
   counters& stats_;
   std::deque<outgoing> frames_;
 };
