@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <set>
 #include <stdexcept>
 #include <utility>
 
@@ -17,7 +16,12 @@ absences::absences(std::string own_name, hearsay::node& node, servers& others,
       node_(node),
       servers_(others),
       state_(std::move(state)),
-      shared_(node.open<hearsay::or_set<absence>>("redis.absences")) {}
+      shared_(node.open<hearsay::or_set<absence>>("redis.absences")),
+      at_start_(present_events()) {}
+
+event_numbers absences::present_events() const {
+  return state_.read([](const keyspace& state) { return state.last_events(); });
+}
 
 std::vector<absence> absences::all() const {
   return shared_.read([](const auto& set) { return std::vector<absence>(set.begin(), set.end()); });
@@ -62,7 +66,7 @@ void absences::update(const servers::list& listed, const delivery_time& delivere
     const bool has_left = server.latest.status == hearsay::membership::status::left && node_.catch_up(0s, 0s);
     (server.latest.here() ? running : has_left ? shut_down : missing).emplace(name, server);
   }
-  std::set<std::string> awaited;
+  std::map<std::string, absence> awaited;
   for (const absence& each : all()) {
     const auto left = shut_down.find(each.name);
     if ((left != shut_down.end() && each.started <= left->second.latest.profile.since.value) ||
@@ -71,29 +75,41 @@ void absences::update(const servers::list& listed, const delivery_time& delivere
     } else if (each.name == own_name_) {
       if (!has_ended(each)) announce_return(each);
     } else if (!each.brought) {
-      awaited.insert(each.name);
+      absence& latest = awaited.try_emplace(each.name, each).first->second;
+      if (latest.started < each.started) latest = each;
     }
   }
   for (const auto& [name, server] : missing) {
-    // Each server that sees it go missing adds what it has. One that starts later has keys that the missing
-    // server cannot know.
-    if (server.latest.profile.tags.contains(delivered_tag) && name != own_name_ &&
+    const hearsay::membership::profile& about = server.latest.profile;
+    if (about.tags.contains(delivered_tag) && name != own_name_ &&
         (running_.contains(name) || !awaited.contains(name)))
-      add(server, delivered_by(server.latest));
+      add({name, about.endpoint, server.life(), about.since.value, delivered_by(server.latest),
+           present_events()});
+  }
+  // An earlier process of this server may have shared events with the missing one that no witness had. What
+  // this process has got since its start, the missing server cannot know.
+  for (const auto& entry : awaited) {
+    const absence& each = entry.second;
+    const auto is_witnessed = [&](const absence& one) {
+      return one.name == each.name && one.witnesses.contains(own_name_);
+    };
+    if (!running.contains(each.name) && std::ranges::none_of(all(), is_witnessed))
+      add({each.name, each.endpoint, each.life, each.started, each.delivered, at_start_});
   }
   running_ = std::move(running);
 }
 
-void absences::add(const servers::server& missing, std::int64_t delivered) {
-  const hearsay::membership::profile& about = missing.latest.profile;
-  absence latest{about.name, about.endpoint, missing.life(), about.since.value, delivered};
-  latest.known = state_.read([](const keyspace& state) { return state.last_events(); });
+// Replaces the absences of the same server.
+void absences::add(absence latest) {
+  latest.witnesses = {own_name_};
   std::vector<absence> earlier = all();
   std::erase_if(earlier, [&](const absence& each) { return each.name != latest.name; });
   for (const absence& each : earlier) {
     if (has_ended(each)) continue;
     latest.delivered = std::min(latest.delivered, each.delivered);
     for (const auto& [writer, last] : each.known) latest.known[writer] = std::max(latest.known[writer], last);
+    if (!each.brought && each.started == latest.started)
+      latest.witnesses.insert(each.witnesses.begin(), each.witnesses.end());
   }
   replace(earlier, latest);
 }

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -28,6 +29,7 @@ struct absence {
   event_numbers known{};       ///< it has no later events of the others
   /// The server itself sets this when it is back: how many events it has then.
   std::optional<event_numbers> brought{};
+  std::set<std::string> witnesses{};  ///< the servers whose events `known` covers, by name
 };
 
 /// Remembers the missing servers for any time, which the list of members does for only a day. All servers
@@ -57,7 +59,8 @@ class absences {
   std::vector<absence> all() const;
   bool has_ended(const absence& which) const;
   servers::list vanished(const servers::list& listed) const;
-  void add(const servers::server& missing, std::int64_t delivered);
+  event_numbers present_events() const;
+  void add(absence latest);
   void announce_return(const absence& own);
   void replace(const std::vector<absence>& earlier, const std::optional<absence>& by);
 
@@ -66,6 +69,7 @@ class absences {
   servers& servers_;
   hearsay::shared<keyspace> state_;
   hearsay::shared<hearsay::or_set<absence>> shared_;
+  const event_numbers at_start_;
   servers::list running_;  // at the last `update`
 };
 

@@ -96,6 +96,24 @@ class Absence(Case):
         b("DEL", *range(200))
         self.assert_all_kept(a, b)
 
+    def test_nor_does_one_that_was_down_while_a_third_server_missed_the_other_side(self):
+        a, b = self.pair()
+        c = self.server("name", "c", "seed", a.endpoint, faults=True)
+        self.let_pass(0, c)
+        self.settle([a, b, c])
+        c.kill()
+        a("HSET cart user ann"), a("EXPIRE cart 600")
+        self.assertEqual(a("HEARSAY.SYNC 2 60000"), 2)
+        a.kill()
+        self.assertEqual((b("PERSIST cart"), b("HEARSAY.SYNC 1 60000")), (1, 1))
+        b.kill()
+        await_absence(c.start())
+        self.outlast_the_member(c, a, b)
+        self.settle([a.start(), c])
+        self.outlast_the_member(a, b, c)
+        self.settle([a, b.start(), c])
+        self.assertEqual([each.value("cart") for each in (a, b, c)], [{"user": "ann"}] * 3)
+
     def test_a_server_that_is_back_keeps_no_keys(self):
         a, b = self.pair()
         b.kill()
