@@ -380,9 +380,10 @@ void group::run_intents(instant now) {
       if (pruning_.is_revived(known(), who))
         update([who](auto& list, replica& me) { return list.declare_left(me, who, {}); }, now);
       pruning_.observe(known(), who, ago(pruning::established_after));
+      electorate_.observe(known(), who);
       mark_job(who);
     }
-    if (pruned) pruning_.sweep(known());
+    if (pruned) pruning_.sweep(known()), electorate_.sweep(known());
     drop_departed(changed, pruned, now);
     if (wanted.empty() && changed_.empty()) return;
   }
@@ -449,11 +450,11 @@ void group::report(const membership::intent& wanted, instant now) {
   }
   const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
   const membership::member* const member = known().find(wanted.who);
-  if (lost && (member == nullptr || (member->incarnation == timestamp() && membership::has_vote(*member))))
+  const bool lost_voter = lost && electorate_.had_vote(known(), wanted.who);
+  if (lost_voter && (member == nullptr || member->incarnation == timestamp()))
     electorate_.on_vanished(wanted.text, now + vanishing_timeouts * own_.probe_timeout);
   // Hellos cannot reach a member that only dials out, and one that abstains finds back through its seeds.
-  if (lost && (member == nullptr || membership::has_vote(*member)))
-    with_.contacts.lost(wanted.text, wanted.endpoint);
+  if (lost_voter) with_.contacts.lost(wanted.text, wanted.endpoint);
   if (wanted.change == change::joined) with_.contacts.found(wanted.text, wanted.endpoint);
   std::string text = lost ? "it does not answer: it is believed to be dead" : "";
   if (lost && !failure_.empty()) text += fmt::format(". Tried {}: {}", wanted.endpoint, failure_);
