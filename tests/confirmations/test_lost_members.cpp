@@ -35,13 +35,23 @@ struct long_partition : members {
     }
     return found;
   }
-  /// Lets node 0 answer a hello of node 1, and name these members.
-  void tell(std::vector<gossip::saved_contacts::lost_peer> lost) {
+  /// Adds a node that has got the list of members, but not all data, when its seed names these lost members.
+  std::size_t join_and_hear_of(std::vector<gossip::saved_contacts::lost_peer> lost) {
+    for (int times = 0; times < 3; ++times, run_for(1s)) tokens::overwrite((*this)[0], 20, 60'000, now());
+    gossip::engine& fresh = add(with_seeds({0}));
+    cut({2});
+    cluster::set(0, size() - 1, {.bytes_per_second = 50'000});
+    cluster::set(1, size() - 1, {.bytes_per_second = 50'000});
+    REQUIRE(run_until(now() + 1min, [&] { return fresh.members().size() == 3; }));
+    REQUIRE(fresh.stats().payload_in < 1'000'000);
     const gossip::full_hello body{{.endpoint = name(0), .answer = true}, std::move(lost)};
-    (*this)[1].receive(hearsay::wire::seal(static_cast<std::uint8_t>(gossip::kind::hello),
-                                           hearsay::wire::cluster_tag(options.cluster),
-                                           (*this)[0].self().id(), hearsay::wire::encode(body)),
-                       now());
+    fresh.receive(hearsay::wire::seal(static_cast<std::uint8_t>(gossip::kind::hello),
+                                      hearsay::wire::cluster_tag(options.cluster), (*this)[0].self().id(),
+                                      hearsay::wire::encode(body)),
+                  now());
+    cluster::set(0, size() - 1, {}), cluster::set(1, size() - 1, {});
+    run_for(1min);
+    return size() - 1;
   }
 };
 
@@ -78,43 +88,62 @@ TEST_CASE_METHOD(long_partition, "a member that has joined later can forget a lo
 }
 
 TEST_CASE_METHOD(long_partition, "a node that was away does not make others miss a member that has left") {
+  restart_with_data(0, with_seeds({1, 2}));
   join({0});
   REQUIRE(leave(1));
   run_for(40min);
   heal();
   run_for(2min);
   REQUIRE(dead_at(2) == names{name(1)});
-  for (const std::size_t each : {0U, 3U}) {
-    (*this)[each].begin_survey(now());
-    run_for(1s);
-    CHECK(dead_at(each).empty());
-  }
+  restart_with_data(0, with_seeds({2}));
+  add(with_seeds({3}));
+  run_for(1min);
+  for (const std::size_t each : {0U, 3U, 4U}) CHECK(dead_at(each).empty());
+}
+
+TEST_CASE_METHOD(long_partition, "a first node with a new disk learns of a lost member without a seed") {
+  restart(0, with_seeds({}));
+  run_for(1min);
+  CHECK(dead_at(0) == names{name(2)});
+}
+
+TEST_CASE_METHOD(long_partition, "a node that was down for a day does not miss the jobs that have ended") {
+  add(options);
+  restart_without_disk(3, options);
+  cut({2});
+  run_for(1min);
+  crash(1);
+  REQUIRE(leave(3));
+  run_for(40min);
+  restart_with_data(1, options);
+  run_for(1min);
+  CHECK(dead_at(1) == names{name(2)});
 }
 
 TEST_CASE_METHOD(long_partition,
                  "a node takes over no lost member that is there, has left, or cannot exist") {
   const std::size_t later = join({0});
   REQUIRE(leave(later));
-  tell({{name(0), "elsewhere"},
-        {"other", name(1)},
-        {name(later), "far"},
-        {"", "seed"},
-        {"nowhere", ""},
-        {std::string(300, 'x'), "long"},
-        {"missing", "address", ~std::uint64_t{0}}});
+  const std::size_t fresh = join_and_hear_of({{name(0), "elsewhere"},
+                                              {"other", name(1)},
+                                              {name(later), "far"},
+                                              {"", "seed"},
+                                              {"nowhere", ""},
+                                              {std::string(300, 'x'), "long"},
+                                              {"missing", "address", ~std::uint64_t{0}}});
   run_for(40min);
-  CHECK(dead_at(1) == names{name(2), "missing"});
+  CHECK(dead_at(fresh) == names{name(2), "missing"});
 }
 
 TEST_CASE_METHOD(long_partition, "a node keeps and passes on only the latest lost members") {
   std::vector<gossip::saved_contacts::lost_peer> lost;
   for (std::uint64_t i = 0; i < 300; ++i)
     lost.push_back({fmt::format("{:0100}", i), fmt::format("{:012}", i), 1 + i});
-  tell(lost);
-  const names kept = dead_at(1);
+  const std::size_t fresh = join_and_hear_of(lost);
+  const names kept = dead_at(fresh);
   CHECK(kept.size() == gossip::contacts::most_lost);
   CHECK((kept.contains(name(2)) && kept.contains(lost.back().name) && !kept.contains(lost.front().name)));
-  const names told = dead_at(join({1}));
+  const names told = dead_at(join({fresh}));
   CHECK(told.size() == gossip::contacts::most_told_bytes / 128);
   CHECK((told.contains(name(2)) && told.contains(lost.back().name)));
 }

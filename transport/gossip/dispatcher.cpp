@@ -249,13 +249,17 @@ void dispatcher::on_hello(replica_id sender, full_hello all, instant now) {
   with_.catching_up.on_hello(*remote, body, now);
   with_.delivery.on_hello(sender, body);
   const hello answer = with_.survey.on_hello(*remote, body, now);
-  if (!body.answer) with_.out.answer(body.endpoint, answer);
+  // A new node without seeds asks nobody, so it gets the lost members in reply to its first answer.
+  const bool has_data = standing::in(body.abilities).has_data();
+  if (!body.answer || (fresh && !has_data && !with_.contacts.all_lost().empty()))
+    with_.out.answer(body.endpoint, answer, has_data);
   with_.rounds.on_hello(sender);
   with_.seeds.on_hello(sender, body.endpoint, now);
   with_.contacts.found({}, body.endpoint);
-  // A node that was away for a day also misses the members that have left meanwhile. So a node with data
-  // believes only its seeds, or each laptop could make all nodes report these.
-  if (with_.group && !all.lost.empty() && (is_new || with_.seeds.nodes().contains(sender)))
+  // A node that was away also misses the members that have left meanwhile. If others believed it at any time,
+  // or a new node believed any laptop, such a member would spread to all nodes as a dead one.
+  if (with_.group && is_new && !all.lost.empty() &&
+      (with_.seeds.nodes().contains(sender) || !with_.seeds.has_others()))
     with_.group->inherit(std::move(all.lost));
   if (!fresh) return;
   with_.events.add(event_kind::peer_joined, sender, {}, body.endpoint);

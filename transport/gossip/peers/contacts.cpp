@@ -7,6 +7,8 @@
 #include <chrono>
 #include <utility>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -119,7 +121,9 @@ void contacts::tick(instant now) {
 }
 
 instant contacts::next() const {
-  return all_.lost.empty() || !with_.options.members ? instant::max() : next_hello_;
+  // The keeper dials for all processes of its folder.
+  const bool dials = with_.options.members && !role_rules(with_.options).has_keeper;
+  return dials && !all_.lost.empty() ? next_hello_ : instant::max();
 }
 
 }  // namespace hearsay::gossip

@@ -22,8 +22,8 @@ namespace hearsay::gossip {
 /// partition would end only through a seed. It also reports `storage_old` if a node was away for longer than
 /// `options::keep_removals` has promised.
 ///
-/// The answers to hellos name the lost members, so that these outlast the nodes that have known them; see
-/// `group::inherit`.
+/// A new node takes the lost members over from its seeds, so that they outlast the nodes that have known
+/// them.
 ///
 /// > The storage and the outbox get each change of the lost peers.
 class contacts {
@@ -38,7 +38,7 @@ class contacts {
 
   /// Beyond this number of lost peers, the oldest is forgotten.
   static constexpr std::size_t most_lost = 256;
-  /// The answer to a hello names the latest lost members, up to this size.
+  /// A hello to a new node names the latest lost members, up to this size.
   static constexpr std::size_t most_told_bytes = 8 << 10;
 
   /// Continues with what an earlier process has saved.

@@ -14,7 +14,7 @@ struct full_hello {
   static constexpr gossip::kind id = hello::id;
 
   hello said;
-  /// In an answer: members that the sender has lost; see `contacts`.
+  /// For a new node: members that the sender has lost; see `contacts`.
   std::vector<saved_contacts::lost_peer> lost{};
 
   /// For cereal.

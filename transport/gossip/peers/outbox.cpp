@@ -21,13 +21,13 @@ void outbox::send(const std::string& endpoint, kind kind, std::span<const std::b
   frames_.push_back({endpoint, std::move(frame)});
 }
 
-void outbox::send(const std::string& endpoint, hello body) {
+void outbox::send(const std::string& endpoint, hello body, bool reader_has_data) {
   body.abilities |= hello::of_engine | standing_.bits();
   if (keeper_.contains(endpoint)) body.abilities |= hello::takes_pushes;
   if (latest_stamp_ != 0 && body.asked_at == 0 && body.release == 0)
     body.abilities |= hello_bits::has_latest_stamp, body.asked_at = latest_stamp_;
   full_hello all{std::move(body)};
-  if (all.said.answer) all.lost = lost_;
+  if (!reader_has_data) all.lost = lost_;
   send(endpoint, all);
 }
 

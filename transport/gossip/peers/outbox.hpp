@@ -43,8 +43,9 @@ class outbox {
     body.check = checksum(wire::encode(body));
     send(endpoint, body);
   }
-  /// Queues a hello, with the abilities and the standing of this engine. An answer also has its lost members.
-  void send(const std::string& endpoint, hello body);
+  /// Queues a hello, with the abilities and the standing of this engine. A reader that has never had the data
+  /// of its cluster also gets the lost members.
+  void send(const std::string& endpoint, hello body, bool reader_has_data = true);
   /// Queues a hello that asks for the status of a peer. The answer repeats `asked_at`.
   void ask_status(const std::string& endpoint, std::uint64_t asked_at) {
     send(endpoint,
@@ -59,8 +60,8 @@ class outbox {
   /// Returns whether it has.
   bool add_to_update(const std::string& endpoint, replica_id reader, const inquiry& asked);
   /// Queues the answer to a hello.
-  void answer(const std::string& endpoint, const hello& body) {
-    send(endpoint, body);
+  void answer(const std::string& endpoint, const hello& body, bool reader_has_data = true) {
+    send(endpoint, body, reader_has_data);
     frames_.back().answer = true;
   }
   /// Queues a frame of this kind with an encoded body.
@@ -75,7 +76,7 @@ class outbox {
   void set_latest_stamp(std::uint64_t time) { latest_stamp_ = time; }
   /// Changes the standing in all later frames.
   void set_standing(const standing& own) { standing_ = own; }
-  /// Changes `full_hello::lost` in all later answers.
+  /// Changes `full_hello::lost` in all later hellos.
   void set_lost(std::vector<saved_contacts::lost_peer> members) { lost_ = std::move(members); }
 
   /// Removes and returns the oldest frame. Returns nothing if the queue is empty.

@@ -53,7 +53,7 @@ void standings::announce(const standing& own) {
     const std::optional<standing> said = of(each);
     const bool waits = each.attached ? role_rules(with_.options).starts_caught_up : said && !said->caught_up;
     if (!waits || room == 0) continue;
-    with_.out.send(endpoint, hello{with_.options.endpoint, true});
+    with_.out.send(endpoint, hello{with_.options.endpoint, true}, !said || said->has_data());
     --room;
   }
 }
