@@ -351,6 +351,26 @@ TEST_CASE("a sync fails if an erased write has replaced one that outlives the er
   CHECK_THAT(all.discarded(2, 3), Contains("'set'"));
 }
 
+TEST_CASE("a key that a peer has erased stays erased, however long its writer misses an erasure") {
+  members all(3);
+  all.miss_erasure(2, map);
+  all.cut({0});
+  all.crash(1), all.restart(1, all.options);
+  all.run_for(1min);
+  all.write(2, map, 1), all.write(2, map, 2);
+  REQUIRE(all.sync(2, 2));
+  const auto erase = [](tokens::map& state, hearsay::replica& me) { state.erase(me, 1); };
+  all[1].update(all[1].open<tokens::map>("map", all.now()), erase, all.now());
+  all.run_for(2s);
+  all.crash(1);
+  all.sleep_for(GENERATE(0h, 30h));
+  all.run_for(3min);
+  all.heal();
+  all.run_for(2min);
+  CHECK(all.read(0, map) == token_set{2});
+  CHECK(all.read(2, map) == token_set{2});
+}
+
 TEST_CASE("a write that only the next process delivers does not pass for older than the erasure") {
   writers all(4);
   all.cut({2, 3});

@@ -6,19 +6,14 @@
 
 #include <hearsay/gossip/detail/object/receipts.hpp>
 
+#include "transport/gossip/object/stamps.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
 constexpr std::uint64_t last_number = std::numeric_limits<std::uint64_t>::max();
 
 replica_id numbers_of(replica_id writer) { return {~writer.value}; }
-
-// A later stamp that still loses to every later write, because only its id is higher.
-stamp raised(stamp written, std::uint64_t by) {
-  written.by.value += by;
-  if (written.by.value < by && written.time.value != last_number) ++written.time.value;  // the id has wrapped
-  return written;
-}
 
 }  // namespace
 
@@ -82,7 +77,7 @@ std::optional<receipts::stamped_write> receipts::judge(const rival_writes& pair,
     // A node of version 0.2 sends no receipts. Its puts would leave a stamp for each value that they replace.
     if (loser.live && (!winner.live || with_receipt || contains(winner.written))) lost(loser.written);
   }
-  return erased ? std::optional(stamped_write{raised(theirs.written, 1), false}) : std::nullopt;
+  return erased ? std::optional(tombstone_for(theirs.written)) : std::nullopt;
 }
 
 void receipts::begin(replica& writer) {
@@ -125,7 +120,7 @@ receipts::stamped_write receipts::rename(const rival_writes& pair) const {
   // id rises, so the change travels as an ordinary merge. A hash of the id could be lower, and would lose to
   // the entry that it replaces.
   const stamp next = raised(pair.theirs.written, (pair.field + 1) << 32);
-  return contains(next) ? stamped_write{raised(next, 1), false} : stamped_write{next, true};
+  return contains(next) ? tombstone_for(next) : stamped_write{next, true};
 }
 
 causal_context receipts::issue() {

@@ -6,6 +6,8 @@
 
 #include <hearsay/gossip/detail/object/untyped_object.hpp>
 
+#include "transport/gossip/object/stamps.hpp"
+
 namespace hearsay::gossip {
 namespace {
 
@@ -58,10 +60,17 @@ bool has_totals(any_value& of, const std::vector<replica_id>& writers) {
 
 // Other nodes may have removed or replaced some of the writes before a late erasure has arrived.
 // Returns true if so.
-bool add_changes_from(const any_value& state, any_value& writes) {
+bool add_changes_from(const any_value& state, const causal_context& merged, any_value& writes) {
   const value_ptr current = state.blank();
   state.overlap(writes, *current);
   bool changed = writes.merge_news(*current);
+  // If the state has merged an entry and lacks its key, the tombstone of that key has gone.
+  const value_ptr tombstones = state.restamped(writes, [&](const receipts::rival_writes& pair) {
+    const bool is_erased =
+        pair.theirs.live && !pair.mine && merged.contains(receipts::event_of(pair.theirs.written));
+    return is_erased ? std::optional(tombstone_for(pair.theirs.written)) : std::nullopt;
+  });
+  changed |= tombstones && writes.merge_news(*tombstones);
   const causal_context events = events_of(writes);
   // A part would also contain all content that has no dots.
   if (events.empty() || !written_by(state, {replica_id{}})->is_bottom()) return changed;
@@ -208,7 +217,7 @@ value_ptr object::outliving(const own_updates& own, const decoded_parts& content
   const value_ptr as_imported = own.imported && own.earlier.empty() ? kept->copy() : nullptr;
   // A record of a document would lose a field whose new value is erased, and a sum would bring back erased
   // counts.
-  const bool changed = own.delivered && add_changes_from(state_, *kept);
+  const bool changed = own.delivered && add_changes_from(state_, receipts_.all(), *kept);
   if (changed && (state_.type().repairs || state_.type().sums)) return nullptr;
   // The new era can have the entries of an import, too. So those that others have removed are only left out.
   // Their removals would hit the same entries of a later import. Tombstones of texts and maps stay.

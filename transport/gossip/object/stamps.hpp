@@ -1,0 +1,23 @@
+// SPDX-License-Identifier: BSL-1.0
+#pragma once
+
+#include <cstdint>
+#include <limits>
+
+#include <hearsay/crdt/clock.hpp>
+#include <hearsay/crdt/detail/restamping.hpp>
+
+namespace hearsay::gossip {
+
+/// A later stamp that still loses to every later write, because only its id is higher.
+inline stamp raised(stamp written, std::uint64_t by) {
+  written.by.value += by;
+  const bool has_wrapped = written.by.value < by;
+  if (has_wrapped && written.time.value != std::numeric_limits<std::uint64_t>::max()) ++written.time.value;
+  return written;
+}
+
+/// The tombstone that erases the entry with this stamp, and no later one. All nodes choose the same.
+inline hearsay::detail::stamped_write tombstone_for(stamp written) { return {raised(written, 1), false}; }
+
+}  // namespace hearsay::gossip
