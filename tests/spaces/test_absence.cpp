@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 //
-// A server that returns when the tombstones of its partner are gone.
+// Servers and clients that return when the tombstones of the others are gone.
 
 #include "tests/spaces/one_server.hpp"
 
@@ -94,6 +94,58 @@ TEST_CASE("the same holds if a client has brought the news, and has not looked f
   site.first.crash(), site.second.crash();
   site.second.start();
   CHECK_FALSE(site.stored_at(site.second).contains(0));
+}
+
+TEST_CASE("brief clients agree with their server on a put that arrives days after the erase of its key") {
+  world all;
+  server_machine& server = absent_server::with_maps(all).add_server();
+  device &ann = all.add_device({"ann"}), &bob = all.add_device({"bob"}), &carl = all.add_device({"carl"});
+  const auto change = [&](device& at, const std::function<void(map&, hearsay::replica&)>& how) {
+    at.engine->update(at.engine->open<map>("map", all.now), how, all.now);
+    at.serve();
+  };
+  const auto visit = [&](device& by) {
+    by.start();
+    const auto seen = by.engine->open<map>("map", all.now);
+    REQUIRE((all.run(10s, [&] { return by.engine->caught_up(); }) && by.sync()));
+    all.run(1s);
+    const bool has_key = seen->read([](const map& each) { return each.contains(0); });
+    by.stop();
+    all.run(2min);
+    return has_key;
+  };
+  change(ann, [](map& to, hearsay::replica& me) { to.put(me, 0, 0), to.put(me, 1, 1); });
+  REQUIRE(ann.sync());
+  server.stop();
+  change(ann, [](map& to, hearsay::replica& me) { to.put(me, 0, 1); });
+  all.run(1s);
+  ann.crash();
+  server.start();
+  all.run(2h);
+  change(bob, [](map& to, hearsay::replica& me) { to.erase(me, 0); });
+  REQUIRE(bob.sync());
+  const bool is_in_log = GENERATE(true, false), is_awake = GENERATE(false, true);
+  CAPTURE(is_in_log, is_awake);
+  for (int times = 0; times < (is_in_log ? 0 : 3); ++times) {
+    change(bob, [](map& to, hearsay::replica& me) {
+      for (int key = 1'000'000; key < 1'002'000; ++key) to.put(me, key, key), to.erase(me, key);
+    });
+    REQUIRE(bob.sync());
+  }
+  all.run(1min);
+  bob.stop(), carl.stop();
+  all.run(20h);
+  bob.start();
+  for (int times = 0; times < (is_awake ? 40 : 0); ++times, all.run(3s))  // so the server drops the tombstone
+    change(bob, [&](map& to, hearsay::replica& me) { to.put(me, 1, times); });
+  visit(ann);
+  bob.stop();
+  all.run(2min);
+  visit(ann), visit(carl);
+  const auto stored = server.core->copy_of("list", all.now)()->open<map>("map", all.now);
+  const bool has_key = stored->read([](const map& each) { return each.contains(0); });
+  CHECK(visit(ann) == has_key);
+  CHECK(visit(carl) == has_key);
 }
 
 }  // namespace spaces_test::absence_test

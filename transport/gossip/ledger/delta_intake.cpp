@@ -39,8 +39,9 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
     kept = snapshot != nullptr ? with_.postponed.keep_snapshot(at, std::move(parts), *snapshot, now)
                                : with_.postponed.keep_copy(at, std::move(parts), now);
   } else {
-    auto [waits, changed] =
-        with_.merger.merge(at, parts, now, {.writer = batch.by, .unbatched = unbatched, .is_copy = copied});
+    auto [waits, changed] = with_.merger.merge(
+        at, parts, now,
+        {.writer = batch.by, .unbatched = unbatched, .is_copy = copied, .from_peer = limited});
     news = changed;
     if (waits && unbatched && waits->reason == obstacle::busy) return {.busy = true};
     // Unlike a batch, a copy can be fetched again, and from another peer.

@@ -44,4 +44,11 @@ causal_context erased_entries(const decoded_parts& parts, const object& type, co
   return absent.minus(stamps_if(parts, *held, loses));
 }
 
+late_entries::late_entries(const decoded_parts& parts, const object_state& state, timestamp expired) {
+  erased = stamps_if(parts, state, [&](const rivals& pair) {
+    has_new_key |= !pair.mine && pair.theirs.written.time < expired;
+    return loses(pair) && !pair.mine->live && pair.mine->written.time < expired;
+  });
+}
+
 }  // namespace hearsay::gossip

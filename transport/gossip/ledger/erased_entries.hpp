@@ -16,4 +16,13 @@ namespace hearsay::gossip {
 causal_context erased_entries(const decoded_parts& parts, const object& type, const object_state& state,
                               const set_aside_deltas& waiting);
 
+/// The entries of a delta that are older than any tombstone that a comparison would send.
+struct late_entries {
+  /// `expired` is the time of such tombstones.
+  late_entries(const decoded_parts& parts, const object_state& state, timestamp expired);
+
+  causal_context erased;     ///< the stamps of those that lose to such a tombstone, which the state still has
+  bool has_new_key = false;  ///< true if the state has nothing under one of their keys
+};
+
 }  // namespace hearsay::gossip

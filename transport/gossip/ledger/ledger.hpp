@@ -74,8 +74,8 @@ struct ledger {
   // The way of a delta into an object.
   stamp_check stamps{{options, identity}};
   postponed_deltas postponed{{options, stats, events, identity, objects}};
-  gossip::merger merger{{options, stats, events, identity, origins, objects, gaps, unbatched, ttls, flushes,
-                         stamps, postponed}};
+  gossip::merger merger{{options, stats, events, identity, origins, objects, gaps, unbatched, ttls, recorder,
+                         flushes, stamps, postponed}};
   unused_objects unused{{options, objects, postponed}};
   erased_names erased{{options, events, identity, origins, objects, flushes, written, survivors, postponed,
                        unused, discards, late}};

@@ -12,6 +12,7 @@
 
 #include "transport/gossip/ledger/erased_entries.hpp"
 #include "transport/gossip/ledger/erasure.hpp"
+#include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
 namespace {
@@ -55,7 +56,9 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
                                                     : merge_budget();
     locked->allow_repairs(how.repairs && !with_.identity.reads_only());
     static const auto& none = *new causal_context();  // the receipt waits with the rest
-    const causal_context erased = erased_entries(delta.decoded, *state, *locked, to->second.waiting);
+    causal_context erased = erased_entries(delta.decoded, *state, *locked, to->second.waiting);
+    if (how.from_peer && role_rules(with_.options).settles_late_puts)
+      erased.merge(settle_late_puts(delta.decoded, *locked, how.is_copy));
     object_state::merged result = locked->merge(std::exchange(delta.decoded, {}), with_.identity.wall(),
                                                 budget, waits ? none : delta.receipt, erased);
     if (how.unbatched && result.changed) with_.unbatched.add(state->key());
@@ -68,6 +71,19 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
   } catch (...) {
     return {failed(describe(std::current_exception()))};
   }
+}
+
+// Returns the stamps of the puts that the object has to erase again, since their writer would never get the
+// tombstone to which they lose.
+causal_context merger::settle_late_puts(const decoded_parts& parts, const object_state& state, bool is_copy) {
+  const timestamp expired = tombstones_before(with_.identity.wall(), with_.options.keep_removals);
+  const auto is_old = [expired](const auto& each) { return each->newest < expired; };
+  if (!is_copy && std::ranges::none_of(parts, is_old)) return {};  // a batch has the writes of one moment
+  late_entries late(parts, state, expired);
+  // The storage may still have a tombstone that the object has dropped. It would erase the put silently when
+  // the object is loaded again.
+  if (late.has_new_key && with_.recorder) with_.recorder->copied();
+  return std::move(late.erased);
 }
 
 std::optional<refusal> merger::merge_waiting(object_table::row* to, set_aside_delta& delta, instant now,

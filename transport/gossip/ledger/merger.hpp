@@ -14,6 +14,7 @@
 #include "transport/gossip/ledger/flush_queue.hpp"
 #include "transport/gossip/ledger/origins.hpp"
 #include "transport/gossip/ledger/postponed_deltas.hpp"
+#include "transport/gossip/ledger/recorder.hpp"
 #include "transport/gossip/ledger/stamp_check.hpp"
 #include "transport/gossip/ledger/ttl_timer.hpp"
 #include "transport/gossip/ledger/unbatched_changes.hpp"
@@ -35,6 +36,7 @@ class merger {
     gossip::gaps& gaps;
     unbatched_changes& unbatched;
     ttl_timer& ttls;
+    std::optional<gossip::recorder>& recorder;
     flush_queue& flushes;
     stamp_check& stamps;
     postponed_deltas& postponed;
@@ -50,6 +52,7 @@ class merger {
     bool at_once = false;        ///< the merge must be finished afterwards
     bool repairs = true;         ///< false keeps the object from answering with a repair
     bool is_copy = false;        ///< the delta is a peer's copy of the object
+    bool from_peer = false;      ///< the delta has just arrived from a peer
   };
   /// The result of a merge.
   struct outcome {
@@ -75,6 +78,7 @@ class merger {
   /// Continues the merge of an object, and carries out its orders. False if the program uses the object.
   bool resume(const object_key& key, std::size_t budget, instant now);
   std::size_t merge_budget() const;
+  causal_context settle_late_puts(const decoded_parts& parts, const object_state& state, bool is_copy);
   void retry_waiting(object_table::row* of, instant now);
 
   const needs with_;

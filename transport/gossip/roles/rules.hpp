@@ -50,6 +50,9 @@ class role_rules {
   /// A server has no time of catching up, so its clients would see its dead entries until the turn of a
   /// partner.
   bool erases_own_dead_entries = server_;
+  /// A server may still have an expired tombstone when a put of its key arrives. Brief clients make no
+  /// audits, so they would keep that put while the server lacks it.
+  bool settles_late_puts = server_;
   /// A client may not have opened the map, and would find no dead entries in it.
   bool is_judged_by_partners = server_;
   /// A client or a partner would hide the writes from before the clock of this server was set back.
