@@ -76,6 +76,8 @@ link_pool::link* link_pool::find(const std::string& endpoint, instant now) {
   std::optional<parsed_endpoint> where;
   try {
     where = parse_endpoint(endpoint, purpose::connect, reach_of(options_));
+    // The key stands for the secret, which a peer behind a partition may have changed, as this node has.
+    if (keys_ && !options_.secret.empty() && !keys_->trusts(*where->key)) where->key = options_.key->id();
     if (keys_ && !keys_->trusts(*where->key))
       throw std::invalid_argument(fmt::format("the key of {} is not trusted", endpoint));
   } catch (const std::invalid_argument& error) {

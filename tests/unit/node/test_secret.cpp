@@ -107,6 +107,27 @@ TEST_CASE("the secret changes in three rolling restarts, and the old one is refu
   for (auto& each : nodes) each.reset();
 }
 
+TEST_CASE("two members meet again that have changed their secret while they were apart", "[secret]") {
+  const temporary_folder folder;
+  const std::string old = key_pair().secret(), next = key_pair().secret();
+  const std::array places{"tcp://127.0.0.1:" + std::to_string(free_port()),
+                          "tcp://127.0.0.1:" + std::to_string(free_port())};
+  const auto options_of = [&](std::size_t i, const std::string& secret, std::vector<std::string> seeds) {
+    auto options = with_secret(secret, std::move(seeds), places.at(i));
+    options.name = std::to_string(i);
+    options.data_dir = folder / options.name.c_str();
+    return options;
+  };
+  const auto meet = [&](const std::string& secret, std::vector<std::string> seeds) {
+    node first(options_of(0, secret, {})), second(options_of(1, secret, std::move(seeds)));
+    REQUIRE(second.wait_for(deadline, [&] { return second.members().size() == 2; }));
+    second.open<g_counter>("n").update(plus(1));
+    CHECK_NOTHROW(second.sync(2, deadline));
+  };
+  meet(old, {places[0]});
+  meet(next, {});
+}
+
 TEST_CASE("seeds that cannot work are refused, with what to write instead", "[secret]") {
   const auto with_key = [](std::string seed) {
     auto options = quick_options({std::move(seed)});
