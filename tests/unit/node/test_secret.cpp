@@ -122,7 +122,7 @@ TEST_CASE("two members meet again that have changed their secret while they were
     node first(options_of(0, secret, {})), second(options_of(1, secret, std::move(seeds)));
     REQUIRE(second.wait_for(deadline, [&] { return second.members().size() == 2; }));
     second.open<g_counter>("n").update(plus(1));
-    CHECK_NOTHROW(second.sync(2, deadline));
+    CHECK(second.sync(2, deadline).enough);
   };
   meet(old, {places[0]});
   meet(next, {});
