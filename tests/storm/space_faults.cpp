@@ -256,12 +256,49 @@ void spaces::return_after_a_day(const std::function<void()>& meanwhile) {
   settle();
 }
 
+// A client puts a key offline, and another one erases it later. The first one returns after a day, for visits
+// that are too brief for an audit.
+void spaces::put_before_old_erase() {
+  process &late = processes.front(), &eraser = processes.at(1);
+  const auto map_at = [&](gossip::engine& node) { return handle(node, kind::map, "ballast", now()); };
+  const auto set = [&](process& at, const json& value) {
+    map_at(*at.node).apply({{"do", "set"}, {"key", "late"}, {"value", value}}, now());
+  };
+  settle();
+  set(late, "");
+  settle();
+  isolate(late);
+  set(late, "offline");
+  sync(late, 1);
+  kill(late);
+  run(2min);
+  set(eraser, nullptr);
+  end_log(eraser);
+  run(30h);
+  note(late.name, "brings an old put");
+  bool has_key = false;
+  for (int visits = 0; visits < 2; ++visits, run(2min)) {
+    start(late);
+    map_at(*late.node);
+    require(run(30s, [&] { return late.node->caught_up(); }), "a client that returns does not catch up");
+    sync(late, 2);
+    run(2s);
+    has_key = map_at(*late.node).value().contains("late");
+    kill(late);
+  }
+  for (server* each : servers_of(late.space))
+    require(map_at(*each->machine.core->copy_of(late.space, now())()).value().contains("late") == has_key,
+            "a client and its server differ on a put that has come after an erase");
+  settle();
+}
+
 void spaces::operate(const std::function<void()>& meanwhile) {
   if (draw.one_in(6)) correct_fast_servers();
   if (destroys && servers.size() > 2 && moved_.empty() && draw.one_in(4)) copy_beside_early_write();
   if (servers.size() > 2 && moved_.empty() && draw.one_in(6)) correct_fast_follower();
   if (servers.size() > 2 && moved_.empty() && draw.one_in(4)) return_after_a_day(meanwhile);
   if (destroys && moved_.empty() && draw.one_in(6)) restore_beside_one_client();
+  if (moved_.empty() && draw.one_in(8)) put_before_old_erase();
   const std::string space = draw.any_of(names);
   const std::vector<server*> homes = servers_of(space);
   switch (draw.below(destroys ? 8 : 3)) {

@@ -72,6 +72,7 @@ class spaces : public deployment {
   void correct_fast_follower();
   void copy_beside_early_write();
   void restore_beside_one_client();
+  void put_before_old_erase();
   void copy_folder(process& from, process& to);
 
   bool advance(duration most, const std::function<bool()>& done) override;

@@ -90,7 +90,7 @@ TEST_CASE("in a storm, all that users are told is true, and stays true") {
                     "has a damaged record", "returns", "continued writer ids", "is frozen", "refused waits",
                     "becomes a reader", "gets a copied folder", "leaves its page", "shares its socket",
                     "has its clock set", "returns after a day", "have a fast clock",
-                    "has the only copy of received writes"});
+                    "has the only copy of received writes", "brings an old put"});
   if (seeds.size() >= 1000)
     demand("spaces", {"full spaces", "is ahead in a move", "follows with a fast clock",
                       "copies with a slow clock", "copies an early write"});
