@@ -71,26 +71,6 @@ TEST_CASE_METHOD(long_partition, "a long partition ends after all nodes of one s
   CHECK((dead_at(3).empty() && dead_at(4).empty()));
 }
 
-TEST_CASE_METHOD(long_partition, "it also ends for a member that has left for now, and has started into it") {
-  heal();
-  run_for(2min);
-  terminate(2);
-  cut({2});
-  restart_with_data(2, options);
-  write(2, map, 1);
-  run_for(GENERATE(1min, 40min));
-  join({0}), join({3});
-  REQUIRE((leave(0) && leave(1)));
-  restart_with_data(3, with_seeds({4})), restart_with_data(4, with_seeds({3}));
-  run_for(40min);
-  CHECK(dead_at(4).empty());  // the operator may have retired the machine in this way
-  const bool is_forgotten = GENERATE(false, true);
-  if (is_forgotten) (*this)[3].forget(name(2), now()), run_for(10s);
-  heal();
-  run_for(2min);
-  CHECK(read(4, map) == (is_forgotten ? token_set{} : token_set{1}));
-}
-
 TEST_CASE_METHOD(long_partition, "a node learns of a lost member from a seed that is as new as itself") {
   add(with_seeds({4})), add(with_seeds({0}));
   cut({0, 1}), run_for(1s);

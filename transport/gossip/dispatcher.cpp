@@ -260,7 +260,7 @@ void dispatcher::on_hello(replica_id sender, full_hello all, instant now) {
   // or a new node believed any laptop, such a member would spread to all nodes as a dead one.
   if (with_.group && is_new && !all.lost.empty() &&
       (with_.seeds.nodes().contains(sender) || !with_.seeds.has_others()))
-    with_.group->add_lost(std::move(all.lost));
+    with_.group->inherit(std::move(all.lost));
   if (!fresh) return;
   with_.events.add(event_kind::peer_joined, sender, {}, body.endpoint);
   welcome(*remote, now);

@@ -89,7 +89,7 @@ std::uint64_t housekeeping::confirmed_time(instant now) const {
 bool housekeeping::expects_machines() const {
   if (role_rules(with_.options).has_only_attached_peers) return true;  // a server can get a partner
   const voter_count listed = with_.group ? with_.group->voters() : voter_count();
-  return !with_.seeds.silent().empty() || with_.contacts.misses_any() ||
+  return !with_.seeds.silent().empty() || !with_.contacts.all_lost().empty() ||
          listed.voters + listed.paused.size() > 1;
 }
 
@@ -102,7 +102,7 @@ void housekeeping::stored(instant now) {
 }
 
 bool housekeeping::expects_peers() const {
-  return with_.peers.known() != 0 || !with_.seeds.empty() || with_.contacts.misses_any();
+  return with_.peers.known() != 0 || !with_.seeds.empty() || !with_.contacts.all_lost().empty();
 }
 
 }  // namespace hearsay::gossip

@@ -29,8 +29,6 @@ inline timestamp paused_at(const member& one) {
   return timestamp::from_milliseconds(time);
 }
 
-inline bool is_paused(const member& one) { return paused_at(one) != timestamp(); }
-
 inline tag_map without_vote_tags(tag_map tags) {
   tags.erase(abstains_tag);
   tags.erase(paused_tag);

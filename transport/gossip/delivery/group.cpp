@@ -200,7 +200,7 @@ std::vector<saved_contacts::lost_peer> group::forgotten() const {
   const auto all = known().by_name();
   std::vector<saved_contacts::lost_peer> found;
   for (const saved_contacts::lost_peer& each : with_.contacts.all_lost()) {
-    if (!each.name.empty() && each.is_missed() && !all.contains(each.name)) found.push_back(each);
+    if (!each.name.empty() && !all.contains(each.name)) found.push_back(each);
   }
   return found;
 }
@@ -258,8 +258,8 @@ void group::prune(bool alone, instant now) {
     update([&](auto& list, replica& me) { return list.prune(me, before, ago(own_.forget_after)); }, now);
 }
 
-// Nothing has to look for a member that has left for good. Only such a member leaves the list before its
-// time. If it stayed a lost contact, the last member could never leave.
+// Nothing has to look for a member that has left. Only such a member leaves the list before its time. If it
+// stayed a lost contact, the last member could never leave.
 void group::drop_departed(const std::vector<replica_id>& changed, bool pruned, instant now) {
   bool some = pruned;
   for (const replica_id who : changed) {
@@ -274,21 +274,9 @@ void group::drop_departed(const std::vector<replica_id>& changed, bool pruned, i
   const bool early = known().horizon().milliseconds() > recently;
   with_.contacts.forget([&](const saved_contacts::lost_peer& each) {
     const auto found = all.find(each.name);
-    if (found == all.end()) return pruned && early && each.since > recently;
-    const membership::member& listed = found->second->second;
-    return listed.status == membership::status::left && (each.is_missed() || !membership::is_paused(listed));
+    return found != all.end() ? found->second->second.status == membership::status::left
+                              : pruned && early && each.since > recently;
   });
-}
-
-// A voter that has left for now may start again behind a partition, and stay there for more than a day.
-void group::remember_paused(const std::vector<replica_id>& changed) {
-  std::vector<saved_contacts::lost_peer> paused;
-  for (const replica_id who : changed) {
-    const membership::member* const member = known().find(who);
-    if (member != nullptr && membership::is_paused(*member) && membership::has_vote(*member))
-      paused.push_back({member->profile.name, member->profile.endpoint});
-  }
-  if (!paused.empty()) add_lost(std::move(paused));
 }
 
 bool group::has_left(replica_id who) const {
@@ -321,15 +309,14 @@ void group::on_hello(replica_id peer, const std::string& endpoint, instant now) 
   detector_.greeted(peer, endpoint, now);
 }
 
-void group::add_lost(std::vector<saved_contacts::lost_peer> members) {
+void group::inherit(std::vector<saved_contacts::lost_peer> members) {
   const auto named = known().by_name();
   std::erase_if(members, [&](const saved_contacts::lost_peer& each) {
-    // Meanwhile, the member may have returned, have been replaced, or have been forgotten by the operator.
+    // The peer may have yet to hear that the member is back, was replaced, or was forgotten by the operator.
     const auto refutes = [&](const auto& entry) {
       const membership::member& listed = entry.second->second;
-      const bool agrees =
-          listed.status == membership::status::dead || (membership::is_paused(listed) && !each.is_missed());
-      return !agrees && (listed.profile.name == each.name || listed.profile.endpoint == each.endpoint);
+      return listed.status != membership::status::dead &&
+             (listed.profile.name == each.name || listed.profile.endpoint == each.endpoint);
     };
     return each.name.empty() || !membership::profile{each.name, each.endpoint, {}, {}}.fault().empty() ||
            std::ranges::any_of(named, refutes);
@@ -398,7 +385,6 @@ void group::run_intents(instant now) {
     }
     if (pruned) pruning_.sweep(known()), electorate_.sweep(known());
     drop_departed(changed, pruned, now);
-    remember_paused(changed);
     if (wanted.empty() && changed_.empty()) return;
   }
 }

@@ -125,8 +125,8 @@ class group {
   void moved(instant now);
   /// Reports that a peer said hello.
   void on_hello(replica_id peer, const std::string& endpoint, instant now);
-  /// Adds members to the `contacts`, such as those that a peer has lost, unless the list knows better.
-  void add_lost(std::vector<saved_contacts::lost_peer> members);
+  /// Takes over the members that a peer has lost, unless this node knows better.
+  void inherit(std::vector<saved_contacts::lost_peer> members);
   /// Makes a member a peer again that was believed to be dead and has sent a frame. Returns null if it is
   /// unknown or has left.
   peer* restore_peer(replica_id sender, instant now);
@@ -156,7 +156,6 @@ class group {
   timestamp ago(duration time) const;
   bool has_left(replica_id who) const;
   void drop_departed(const std::vector<replica_id>& changed, bool pruned, instant now);
-  void remember_paused(const std::vector<replica_id>& changed);
   void mark_job(replica_id who);
   void carry_out(const membership::intent& wanted, instant now);
 

@@ -25,10 +25,8 @@ struct saved_contacts {
   struct lost_peer {
     std::string name;         ///< of the member; empty for a seed
     std::string endpoint;     ///< where it was
-    std::uint64_t since = 0;  ///< when this node noticed; 0 for a member that has left for now
+    std::uint64_t since = 0;  ///< when this node noticed
 
-    /// A member that has left for now is only dialled. Nothing reports it, or waits for it.
-    bool is_missed() const { return since != 0; }
     bool operator==(const lost_peer&) const = default;
     /// For cereal.
     template <class Archive>

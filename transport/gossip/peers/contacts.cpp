@@ -61,10 +61,8 @@ bool contacts::heard() {
 }
 
 void contacts::lost(const std::string& name, const std::string& endpoint) {
-  const auto known = std::ranges::find(all_.lost, endpoint, &saved_contacts::lost_peer::endpoint);
-  if (name.empty() && promised() == 0) return;  // a seed gets its hellos anyway
-  if (known != all_.lost.end() && known->is_missed()) return;
-  if (known != all_.lost.end()) all_.lost.erase(known);
+  const bool known = std::ranges::count(all_.lost, endpoint, &saved_contacts::lost_peer::endpoint) != 0;
+  if (known || (name.empty() && promised() == 0)) return;  // a seed gets its hellos anyway
   if (all_.lost.size() >= most_lost) all_.lost.erase(all_.lost.begin());
   all_.lost.push_back({name, endpoint, with_.identity.wall()});
   save();
@@ -77,9 +75,6 @@ void contacts::add(std::vector<saved_contacts::lost_peer> members) {
       return own.name == each.name || own.endpoint == each.endpoint;
     };
     each.since = std::min(each.since, with_.identity.wall());
-    // A member that has left for now may have returned since, and have died.
-    if (each.is_missed())
-      std::erase_if(all_.lost, [&](const auto& own) { return is_same(own) && !own.is_missed(); });
     if (std::ranges::none_of(all_.lost, is_same)) all_.lost.push_back(std::move(each));
   }
   std::ranges::stable_sort(all_.lost, {}, &saved_contacts::lost_peer::since);

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSL-1.0
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -50,8 +49,7 @@ class contacts {
   bool heard();
   /// Notes that a member has died without a successor, or that a seed has fallen silent.
   void lost(const std::string& name, const std::string& endpoint);
-  /// Adds members that another node has lost, or that have left for now, unless their names or endpoints are
-  /// here already.
+  /// Adds the members that another node has lost, unless their names or endpoints are here already.
   void add(std::vector<saved_contacts::lost_peer> members);
   /// Notes that a node with this name, or at this endpoint, is there. O(lost peers).
   void found(const std::string& name, const std::string& endpoint);
@@ -64,8 +62,6 @@ class contacts {
 
   /// The lost peers.
   const std::vector<saved_contacts::lost_peer>& all_lost() const { return all_.lost; }
-  /// True if some of them have not left for now.
-  bool misses_any() const { return std::ranges::any_of(all_.lost, &saved_contacts::lost_peer::is_missed); }
   /// Sends a hello to one of the lost members, if that is due.
   void tick(instant now);
   /// When `tick` must be called next.

@@ -45,7 +45,7 @@ class member_report {
       : node_(node), to_(to), now_(now) {
     const std::uint64_t wall = node.identity.wall();
     for (const saved_contacts::lost_peer& each : node.contacts.all_lost()) {
-      if (!each.name.empty() && each.is_missed())
+      if (!each.name.empty())
         lost_[each.name] = {each.endpoint, std::chrono::milliseconds(wall - std::min(wall, each.since))};
     }
   }
