@@ -96,7 +96,7 @@ TEST_CASE("the same holds if a client has brought the news, and has not looked f
   CHECK_FALSE(site.stored_at(site.second).contains(0));
 }
 
-TEST_CASE("brief clients agree with their server on a put that arrives days after the erase of its key") {
+TEST_CASE("brief clients agree with their server on a put that arrives long after the erase of its key") {
   world all;
   server_machine& server = absent_server::with_maps(all).add_server();
   device &ann = all.add_device({"ann"}), &bob = all.add_device({"bob"}), &carl = all.add_device({"carl"});
@@ -124,6 +124,7 @@ TEST_CASE("brief clients agree with their server on a put that arrives days afte
   all.run(2h);
   change(bob, [](map& to, hearsay::replica& me) { to.erase(me, 0); });
   REQUIRE(bob.sync());
+  const std::uint64_t erased_at = all.wall();
   const bool is_in_log = GENERATE(true, false), is_awake = GENERATE(false, true);
   CAPTURE(is_in_log, is_awake);
   for (int times = 0; times < (is_in_log ? 0 : 3); ++times) {
@@ -134,18 +135,22 @@ TEST_CASE("brief clients agree with their server on a put that arrives days afte
   }
   all.run(1min);
   bob.stop(), carl.stop();
-  all.run(20h);
+  const auto has_expired = [&](std::uint64_t ahead) {
+    return gossip::tombstones_before(all.wall() + ahead, {}).milliseconds() > erased_at;
+  };
+  while (!has_expired(is_awake ? 20'000 : 0)) all.run(5s);
   bob.start();
-  for (int times = 0; times < (is_awake ? 40 : 0); ++times, all.run(3s))  // so the server drops the tombstone
+  // The tombstone expires while the space is awake, so the server still has it in memory.
+  for (int times = 0; !has_expired(0); ++times, all.run(1s))
     change(bob, [&](map& to, hearsay::replica& me) { to.put(me, 1, times); });
   visit(ann);
   bob.stop();
   all.run(2min);
-  visit(ann), visit(carl);
+  visit(ann), visit(bob), visit(carl);  // the disk of Bob still has the tombstone
   const auto stored = server.core->copy_of("list", all.now)()->open<map>("map", all.now);
   const bool has_key = stored->read([](const map& each) { return each.contains(0); });
-  CHECK(visit(ann) == has_key);
-  CHECK(visit(carl) == has_key);
+  CHECK(has_key != is_awake);
+  for (device* const each : {&ann, &bob, &carl}) CHECK(visit(*each) == has_key);
 }
 
 }  // namespace spaces_test::absence_test

@@ -83,7 +83,7 @@ causal_context merger::settle_late_puts(const decoded_parts& parts, const object
   // The storage may still have a tombstone that the object has dropped. It would erase the put silently when
   // the object is loaded again.
   if (late.has_new_key && with_.recorder) with_.recorder->copied();
-  return std::move(late.erased);
+  return role_rules(with_.options).erases_late_puts ? std::move(late.erased) : causal_context();
 }
 
 std::optional<refusal> merger::merge_waiting(object_table::row* to, set_aside_delta& delta, instant now,

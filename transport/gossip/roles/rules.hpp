@@ -32,6 +32,9 @@ class role_rules {
   /// A server or a keeper sends the batches of all origins without a request, so an update costs one frame
   /// for each client or mirror.
   bool takes_pushes = in_space_ || mirror_;
+  /// Brief clients make no audits. If one node dropped a late put silently, because it still has an expired
+  /// tombstone in memory or on its disk, the others would keep that put for ever.
+  bool settles_late_puts = in_space_;
   /// No operator looks after the folder of a client, and what a user deletes must not stay on a server.
   bool keeps_rollback_files = !in_space_;
 
@@ -50,9 +53,8 @@ class role_rules {
   /// A server has no time of catching up, so its clients would see its dead entries until the turn of a
   /// partner.
   bool erases_own_dead_entries = server_;
-  /// A server may still have an expired tombstone when a put of its key arrives. Brief clients make no
-  /// audits, so they would keep that put while the server lacks it.
-  bool settles_late_puts = server_;
+  /// The server passes the tombstone on to all clients, of which some may only read; see `settles_late_puts`.
+  bool erases_late_puts = server_;
   /// A client may not have opened the map, and would find no dead entries in it.
   bool is_judged_by_partners = server_;
   /// A client or a partner would hide the writes from before the clock of this server was set back.
