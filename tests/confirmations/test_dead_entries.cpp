@@ -323,4 +323,26 @@ TEST_CASE("a node that waits in vain for its judge is a copy for all others") {
   CHECK(all.has_note());
 }
 
+TEST_CASE("an old offline erase reaches the members, although its node only ever visits for two seconds") {
+  absence all(false, 3, 10, {1, 2});
+  all.write(0, map, 2);
+  all[0].compact_storage();  // so the tombstone leaves the disk, too
+  all.run_for(1min);
+  all.crash(0);
+  all.heal();
+  // It does not open the map, so it cannot tell which entries are dead.
+  all.restart_with_data(0, all.options);
+  REQUIRE(all.sync(0, 3));
+  all.run_for(2s);
+  all.crash(0);
+  all.run_for(5min + GENERATE(0s, 3s, 6s));
+  REQUIRE(all.read(1, map).contains(0));
+  all.restart_with_data(0, all.options);
+  all.read(0, map);
+  all.run_for(2s);
+  all.crash(0);
+  all.run_for(1min);
+  CHECK((all.read(1, map) == live && all.read(2, map) == live));
+}
+
 }  // namespace confirmation_scenes::dead_keys

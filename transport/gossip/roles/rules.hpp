@@ -35,6 +35,9 @@ class role_rules {
   /// Brief clients make no audits. If one node dropped a late put silently, because it still has an expired
   /// tombstone in memory or on its disk, the others would keep that put for ever.
   bool settles_late_puts = in_space_;
+  /// Only the disk of this node may know of an erase, and each of its processes may end before the first
+  /// regular audit. In a space, an audit could wake the server.
+  bool audits_at_once = stores_ && !in_space_ && !mirror_;
   /// No operator looks after the folder of a client, and what a user deletes must not stay on a server.
   bool keeps_rollback_files = !in_space_;
 

@@ -55,6 +55,12 @@ void auditor::tick(instant now) {
   if (with_.peers.one_way().contains(by->id) && !with_.peers.is_reader(by->id)) compare(*by, now);
 }
 
+bool auditor::hurry(instant now) {
+  if (std::exchange(hurried_, true)) return false;
+  next_ = std::min(next_, now);
+  return true;
+}
+
 std::optional<std::uint64_t> auditor::take(instant now) {
   if (!std::exchange(ready_, false)) return std::nullopt;
   next_ = now + with_.options.audit_interval;

@@ -49,6 +49,9 @@ class auditor {
   /// When `tick` must be called next.
   instant next() const { return working_ ? instant{0} : next_check_; }
 
+  /// The first call makes an audit due now, and returns true. Further calls do nothing.
+  bool hurry(instant now);
+
   /// True if a digest should carry the hash of all states.
   bool due() const { return ready_; }
   /// Returns this hash, and ends the audit.
@@ -80,6 +83,7 @@ class auditor {
   audit last_;  // of this node
   bool working_ = false;
   bool ready_ = false;
+  bool hurried_ = false;
   std::optional<question> asked_;
   instant next_comparison_{0};
   instant next_check_ = instant::max();

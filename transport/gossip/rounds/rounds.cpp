@@ -205,6 +205,7 @@ void rounds::end_contact(instant now) {
     ++contacts_left_;
   }
   silent_hash_ = contact_->hash;
+  if (silent_hash_ == with_.versions.hash()) hurry_audit(now);
   if (const peer* const silent = with_.peers.find(contact_->peer);
       silent != nullptr && with_.joining.needs_vector(now))
     ask_vector(*silent, now);
@@ -258,6 +259,12 @@ void rounds::on_equal_digest(peer& from, const digest& body, instant now) {
   from.joining = false;
   from.agreed = spread_hash_ = body.hash;
   if (body.states) with_.audit.check(from, *body.states, now);
+  hurry_audit(now);
+}
+
+// An audit shows something only once the peers have the same version vector.
+void rounds::hurry_audit(instant now) {
+  if (role_rules(with_.options).audits_at_once && with_.joining.done() && with_.audit.hurry(now)) wake(now);
 }
 
 void rounds::serve(peer& to, const digest& body, instant now) {

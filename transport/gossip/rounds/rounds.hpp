@@ -146,6 +146,7 @@ class rounds {
   void offer_own(const peer& to, instant now);
   void begin_contact(instant now);
   void end_contact(instant now);
+  void hurry_audit(instant now);
   bool expects_answer(instant now) const;
   bool has_changes() const { return with_.versions.hash() != spread_hash_; }
   bool may_retry() const { return has_changes() && retries_left_ > 0; }
