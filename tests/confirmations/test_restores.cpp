@@ -138,6 +138,8 @@ TEST_CASE("a restore that a node has copied from a dying peer reaches the nodes 
   all.run_for(10s);
   all.restart_with_data(2, all.options);  // it opens nothing
   all.crash(3);
+  // Without a log, its announcement only arrives with a copy of all its objects.
+  REQUIRE(all.run_until(all.now() + 1min, [&] { return all[1].versions().at(all[2].self().id()) != 0; }));
   all.run_for(10s);
   all.cut({0, 1});
   all.restore();
