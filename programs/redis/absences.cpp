@@ -88,8 +88,8 @@ void absences::update(const servers::list& listed, const delivery_time& delivere
   }
   // An earlier process of this server may have shared events with the missing one that no witness had. What
   // this process has got since its start, the missing server cannot know.
-  for (const auto& entry : awaited) {
-    const absence& each = entry.second;
+  for (const auto& named : awaited) {
+    const absence& each = named.second;
     const auto is_witnessed = [&](const absence& one) {
       return one.name == each.name && one.witnesses.contains(own_name_);
     };
