@@ -3,7 +3,6 @@
 // Members that are out of reach for longer than the list of members keeps them.
 #include "tests/confirmations/members.hpp"
 #include "transport/gossip/peers/contacts.hpp"
-#include "transport/gossip/peers/full_hello.hpp"
 
 namespace confirmation_scenes::lost_members {
 
@@ -36,7 +35,7 @@ struct long_partition : members {
     return found;
   }
   /// Adds a node that has got the list of members, but not all data, when its seed names these lost members.
-  std::size_t join_and_hear_of(std::vector<gossip::saved_contacts::lost_peer> lost) {
+  std::size_t join_and_hear_of(std::vector<gossip::lost_peer> lost) {
     for (int times = 0; times < 3; ++times, run_for(1s)) tokens::overwrite((*this)[0], 20, 60'000, now());
     gossip::engine& fresh = add(with_seeds({0}));
     cut({2});
@@ -44,7 +43,7 @@ struct long_partition : members {
     cluster::set(1, size() - 1, {.bytes_per_second = 50'000});
     REQUIRE(run_until(now() + 1min, [&] { return fresh.members().size() == 3; }));
     REQUIRE(fresh.stats().payload_in < 1'000'000);
-    const gossip::full_hello body{{.endpoint = name(0), .answer = true}, std::move(lost)};
+    const gossip::hello body{.endpoint = name(0), .answer = true, .lost = std::move(lost)};
     fresh.receive(hearsay::wire::seal(static_cast<std::uint8_t>(gossip::kind::hello),
                                       hearsay::wire::cluster_tag(options.cluster), (*this)[0].self().id(),
                                       hearsay::wire::encode(body)),
@@ -136,7 +135,7 @@ TEST_CASE_METHOD(long_partition,
 }
 
 TEST_CASE_METHOD(long_partition, "a node keeps and passes on only the latest lost members") {
-  std::vector<gossip::saved_contacts::lost_peer> lost;
+  std::vector<gossip::lost_peer> lost;
   for (std::uint64_t i = 0; i < 300; ++i)
     lost.push_back({fmt::format("{:0100}", i), fmt::format("{:012}", i), 1 + i});
   const std::size_t fresh = join_and_hear_of(lost);

@@ -13,7 +13,6 @@
 
 #include "tests/fuzz/fuzz.hpp"
 #include "tests/unit/wire/samples.hpp"
-#include "transport/gossip/peers/full_hello.hpp"
 
 namespace {
 
@@ -74,7 +73,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       decode<gossip::claim>,
       decode<gossip::grant>,
       decode<gossip::update>,
-      decode<gossip::full_hello>,
   };
   targets[data[0] % std::size(targets)](std::as_bytes(std::span(data, size).subspan(1)));
   return 0;

@@ -5,7 +5,6 @@
 #include <hearsay/membership/message.hpp>
 
 #include "tests/golden/golden.hpp"
-#include "transport/gossip/peers/full_hello.hpp"
 
 namespace messages_test {
 
@@ -43,7 +42,8 @@ TEST_CASE("the golden messages", "[golden]") {
   is_line(file, "batch 300 of 0123456789abcdef", made);
   CHECK(hex(gossip::encode_batch(gossip::decode_batch(made, {b, 300}, {}), {b, 300})) == hex(made));
   is_message(file, "hello", gossip::hello{"tcp://127.0.0.1:7400", true});
-  is_message(file, "hello with a lost member", gossip::full_hello{{"a", true}, {{"gamma", "c", 300}}});
+  is_message(file, "hello with a lost member",
+             gossip::hello{.endpoint = "a", .answer = true, .lost = {{"gamma", "c", 300}}});
   gossip::digest digest{.hash = 300, .wishes = 3, .states = 5, .demand = {20, 300}};
   digest.hot.origins_tag = 0x1234;
   digest.hot.add(0, 9, 2);

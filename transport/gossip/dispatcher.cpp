@@ -106,8 +106,7 @@ void dispatcher::dispatch(const wire::frame& frame, instant now) {
     if (with_.peers.is_reader(from->id)) return serve_reader(*from, frame, now);
   }
   assert(!with_.peers.is_reader(frame.sender) && "all parts believe the sender from here on");
-  if (kind == kind::hello)
-    return on_hello(frame.sender, read<full_hello>(frame.body, with_.options.wire), now);
+  if (kind == kind::hello) return on_hello(frame.sender, read<hello>(frame.body, with_.options.wire), now);
   if (with_.group) with_.group->heard(frame.sender, now);
   const auto body = [&]<class Body>(Body) { return read<Body>(frame.body, with_.options.wire); };
   if (kind == kind::inquiry) return with_.inquiries.on_inquiry(frame.sender, body(inquiry()), now);
@@ -221,8 +220,7 @@ void dispatcher::come_back(instant now) {
   with_.comparison.hold_back(now);
 }
 
-void dispatcher::on_hello(replica_id sender, full_hello all, instant now) {
-  const hello& body = all.said;
+void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   if (body.endpoint.empty() || body.endpoint.size() > with_.options.max_name_bytes) {
     throw decode_error("the endpoint in a hello is empty, or longer than max_name_bytes allows");
   }
@@ -258,9 +256,9 @@ void dispatcher::on_hello(replica_id sender, full_hello all, instant now) {
   with_.contacts.found({}, body.endpoint);
   // A node that was away also misses the members that have left meanwhile. If others believed it at any time,
   // or a new node believed any laptop, such a member would spread to all nodes as a dead one.
-  if (with_.group && is_new && !all.lost.empty() &&
+  if (with_.group && is_new && !body.lost.empty() &&
       (with_.seeds.nodes().contains(sender) || !with_.seeds.has_others()))
-    with_.group->inherit(std::move(all.lost));
+    with_.group->inherit(body.lost);
   if (!fresh) return;
   with_.events.add(event_kind::peer_joined, sender, {}, body.endpoint);
   welcome(*remote, now);

@@ -98,7 +98,7 @@ class dispatcher {
   void serve_reader(peer& from, const wire::frame& frame, instant now);
   void note_arrival(replica_id sender, arrival how, instant now);
   void come_back(instant now);
-  void on_hello(replica_id sender, full_hello all, instant now);
+  void on_hello(replica_id sender, const hello& body, instant now);
   void welcome(const peer& remote, instant now);
   void on_presence(peer& from, presence body, bool frees_places, instant now);
   void on_digest(peer& from, const digest& body, instant now);

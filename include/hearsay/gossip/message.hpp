@@ -151,6 +151,21 @@ bool is_intact(std::span<const std::byte> data, dot name);
 /// batch.
 batch decode_batch(std::span<const std::byte> data, dot name, const wire::limits& limits);
 
+/// A node that has stopped answering.
+struct lost_peer {
+  std::string name;         ///< of the member; empty for a seed
+  std::string endpoint;     ///< where it was
+  std::uint64_t since = 0;  ///< when that was noticed, in milliseconds since the Unix epoch
+
+  /// Compares all fields.
+  bool operator==(const lost_peer&) const = default;
+  /// For cereal.
+  template <class Archive>
+  void serialize(Archive& archive) {
+    archive(name, endpoint, since);
+  }
+};
+
 /// Introduces a node to a peer.
 struct hello {
   static constexpr gossip::kind id = kind::hello;  ///< the kind of frame
@@ -198,11 +213,13 @@ struct hello {
   std::uint64_t time = 0;      ///< in that answer: the wall clock of its sender, also in milliseconds
   std::uint32_t release = 0;   ///< in that answer: the version of the library, with 1.2.3 as 1002003
 
+  std::vector<lost_peer> lost{};  ///< for a new node: the members that the sender has lost
+
   /// For cereal.
   template <class Archive>
   void serialize(Archive& archive) {
     archive(endpoint, answer, version, abilities);
-    appended(archive, salt, asked_at, time, release);
+    appended(archive, salt, asked_at, time, release, lost);
   }
 };
 

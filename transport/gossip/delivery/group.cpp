@@ -196,10 +196,10 @@ std::vector<hidden_members::voter> group::hidden() const {
 
 bool group::remembers_others() const { return known().by_name().size() > 1; }
 
-std::vector<saved_contacts::lost_peer> group::forgotten() const {
+std::vector<lost_peer> group::forgotten() const {
   const auto all = known().by_name();
-  std::vector<saved_contacts::lost_peer> found;
-  for (const saved_contacts::lost_peer& each : with_.contacts.all_lost()) {
+  std::vector<lost_peer> found;
+  for (const lost_peer& each : with_.contacts.all_lost()) {
     if (!each.name.empty() && !all.contains(each.name)) found.push_back(each);
   }
   return found;
@@ -231,7 +231,7 @@ void group::forget(const std::string& name, instant now) {
   const auto all = known().by_name();
   const auto& lost = with_.contacts.all_lost();
   const auto listed = all.find(name);
-  const auto contact = std::ranges::find(lost, name, &saved_contacts::lost_peer::name);
+  const auto contact = std::ranges::find(lost, name, &lost_peer::name);
   if (name.empty() || (listed == all.end() && contact == lost.end()))
     throw std::invalid_argument(
         fmt::format("cannot forget '{}': no member has this name. The status lists the members",
@@ -272,7 +272,7 @@ void group::drop_departed(const std::vector<replica_id>& changed, bool pruned, i
   const auto all = known().by_name();
   const std::uint64_t recently = ago(own_.forget_after / 2).milliseconds();
   const bool early = known().horizon().milliseconds() > recently;
-  with_.contacts.forget([&](const saved_contacts::lost_peer& each) {
+  with_.contacts.forget([&](const lost_peer& each) {
     const auto found = all.find(each.name);
     return found != all.end() ? found->second->second.status == membership::status::left
                               : pruned && early && each.since > recently;
@@ -309,9 +309,9 @@ void group::on_hello(replica_id peer, const std::string& endpoint, instant now) 
   detector_.greeted(peer, endpoint, now);
 }
 
-void group::inherit(std::vector<saved_contacts::lost_peer> members) {
+void group::inherit(std::vector<lost_peer> members) {
   const auto named = known().by_name();
-  std::erase_if(members, [&](const saved_contacts::lost_peer& each) {
+  std::erase_if(members, [&](const lost_peer& each) {
     // The peer may have yet to hear that the member is back, was replaced, or was forgotten by the operator.
     const auto refutes = [&](const auto& entry) {
       const membership::member& listed = entry.second->second;

@@ -81,7 +81,7 @@ class group {
   /// True if this node knows of another member, even one that is dead or has left.
   bool remembers_others() const;
   /// The dead voters that the list has forgotten after a day without contact.
-  std::vector<saved_contacts::lost_peer> forgotten() const;
+  std::vector<lost_peer> forgotten() const;
   /// True if another member is dead, and does not abstain. Unless this node plans to return itself, also if a
   /// voter has left for now.
   bool misses_others() const;
@@ -126,7 +126,7 @@ class group {
   /// Reports that a peer said hello.
   void on_hello(replica_id peer, const std::string& endpoint, instant now);
   /// Takes over the members that a peer has lost, unless this node knows better.
-  void inherit(std::vector<saved_contacts::lost_peer> members);
+  void inherit(std::vector<lost_peer> members);
   /// Makes a member a peer again that was believed to be dead and has sent a frame. Returns null if it is
   /// unknown or has left.
   peer* restore_peer(replica_id sender, instant now);

@@ -21,20 +21,6 @@ namespace hearsay::gossip {
 
 /// What a node saves about its contacts. Times are milliseconds since the Unix epoch.
 struct saved_contacts {
-  /// A node that has stopped answering.
-  struct lost_peer {
-    std::string name;         ///< of the member; empty for a seed
-    std::string endpoint;     ///< where it was
-    std::uint64_t since = 0;  ///< when this node noticed
-
-    bool operator==(const lost_peer&) const = default;
-    /// For cereal.
-    template <class Archive>
-    void serialize(Archive& archive) {
-      archive(name, endpoint, since);
-    }
-  };
-
   std::uint64_t last = 0;         ///< when this node last heard from any peer, or 0
   std::vector<lost_peer> lost{};  ///< the latest one last
 

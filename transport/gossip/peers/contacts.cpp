@@ -61,30 +61,30 @@ bool contacts::heard() {
 }
 
 void contacts::lost(const std::string& name, const std::string& endpoint) {
-  const bool known = std::ranges::count(all_.lost, endpoint, &saved_contacts::lost_peer::endpoint) != 0;
+  const bool known = std::ranges::count(all_.lost, endpoint, &lost_peer::endpoint) != 0;
   if (known || (name.empty() && promised() == 0)) return;  // a seed gets its hellos anyway
   if (all_.lost.size() >= most_lost) all_.lost.erase(all_.lost.begin());
   all_.lost.push_back({name, endpoint, with_.identity.wall()});
   save();
 }
 
-void contacts::add(std::vector<saved_contacts::lost_peer> members) {
-  const std::vector<saved_contacts::lost_peer> before = all_.lost;
-  for (saved_contacts::lost_peer& each : members) {
+void contacts::add(std::vector<lost_peer> members) {
+  const std::vector<lost_peer> before = all_.lost;
+  for (lost_peer& each : members) {
     const auto is_same = [&](const auto& own) {
       return own.name == each.name || own.endpoint == each.endpoint;
     };
     each.since = std::min(each.since, with_.identity.wall());
     if (std::ranges::none_of(all_.lost, is_same)) all_.lost.push_back(std::move(each));
   }
-  std::ranges::stable_sort(all_.lost, {}, &saved_contacts::lost_peer::since);
+  std::ranges::stable_sort(all_.lost, {}, &lost_peer::since);
   all_.lost.erase(all_.lost.begin(),
                   all_.lost.end() - std::min<std::ptrdiff_t>(std::ssize(all_.lost), most_lost));
   if (all_.lost != before) save();
 }
 
 void contacts::found(const std::string& name, const std::string& endpoint) {
-  const auto back = [&](const saved_contacts::lost_peer& each) {
+  const auto back = [&](const lost_peer& each) {
     const bool same = each.endpoint == endpoint || (!name.empty() && each.name == name);
     if (same) check(fmt::format("the node at {} was away", endpoint), each.since);
     return same;
@@ -102,7 +102,7 @@ void contacts::tell() {
   constexpr std::size_t number_bytes = 16;  // for the time and the lengths of the strings
   // The other half of a frame is for the rest of the hello.
   const std::size_t room = std::min(most_told_bytes, with_.options.wire.frame_bytes / 2);
-  std::vector<saved_contacts::lost_peer> told;
+  std::vector<lost_peer> told;
   std::size_t size = 0;
   for (auto each = all_.lost.rbegin(); each != all_.lost.rend(); ++each) {
     if (each->name.empty()) continue;
@@ -116,7 +116,7 @@ void contacts::tell() {
 void contacts::tick(instant now) {
   if (next() > now) return;
   next_hello_ = now + hello_pause;
-  const saved_contacts::lost_peer& to = all_.lost[all_.lost.size() - 1 - turn_++ % all_.lost.size()];
+  const lost_peer& to = all_.lost[all_.lost.size() - 1 - turn_++ % all_.lost.size()];
   if (!to.name.empty()) with_.out.send(to.endpoint, hello{with_.options.endpoint, false});
 }
 

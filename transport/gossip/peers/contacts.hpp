@@ -50,18 +50,18 @@ class contacts {
   /// Notes that a member has died without a successor, or that a seed has fallen silent.
   void lost(const std::string& name, const std::string& endpoint);
   /// Adds the members that another node has lost, unless their names or endpoints are here already.
-  void add(std::vector<saved_contacts::lost_peer> members);
+  void add(std::vector<lost_peer> members);
   /// Notes that a node with this name, or at this endpoint, is there. O(lost peers).
   void found(const std::string& name, const std::string& endpoint);
 
   /// Forgets the lost members for which `has_left` returns true.
-  void forget(const std::function<bool(const saved_contacts::lost_peer&)>& has_left) {
+  void forget(const std::function<bool(const lost_peer&)>& has_left) {
     if (std::erase_if(all_.lost, [&](const auto& each) { return !each.name.empty() && has_left(each); }) != 0)
       save();
   }
 
   /// The lost peers.
-  const std::vector<saved_contacts::lost_peer>& all_lost() const { return all_.lost; }
+  const std::vector<lost_peer>& all_lost() const { return all_.lost; }
   /// Sends a hello to one of the lost members, if that is due.
   void tick(instant now);
   /// When `tick` must be called next.

@@ -26,9 +26,8 @@ void outbox::send(const std::string& endpoint, hello body, bool reader_has_data)
   if (keeper_.contains(endpoint)) body.abilities |= hello::takes_pushes;
   if (latest_stamp_ != 0 && body.asked_at == 0 && body.release == 0)
     body.abilities |= hello_bits::has_latest_stamp, body.asked_at = latest_stamp_;
-  full_hello all{std::move(body)};
-  if (!reader_has_data) all.lost = lost_;
-  send(endpoint, all);
+  if (!reader_has_data) body.lost = lost_;
+  send(endpoint, hello::id, wire::encode(body));
 }
 
 bool outbox::add_to_update(const std::string& endpoint, replica_id reader, const inquiry& asked) {

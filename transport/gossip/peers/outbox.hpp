@@ -18,7 +18,6 @@
 #include <hearsay/gossip/options.hpp>
 #include <hearsay/wire/codec.hpp>
 
-#include "transport/gossip/peers/full_hello.hpp"
 #include "transport/gossip/peers/hello_bits.hpp"
 #include "transport/gossip/peers/standing.hpp"
 
@@ -76,8 +75,8 @@ class outbox {
   void set_latest_stamp(std::uint64_t time) { latest_stamp_ = time; }
   /// Changes the standing in all later frames.
   void set_standing(const standing& own) { standing_ = own; }
-  /// Changes `full_hello::lost` in all later hellos.
-  void set_lost(std::vector<saved_contacts::lost_peer> members) { lost_ = std::move(members); }
+  /// Changes `hello::lost` in all later hellos.
+  void set_lost(std::vector<lost_peer> members) { lost_ = std::move(members); }
 
   /// Removes and returns the oldest frame. Returns nothing if the queue is empty.
   std::optional<outgoing> poll();
@@ -89,7 +88,7 @@ class outbox {
   standing standing_;
   std::uint64_t latest_stamp_ = 0;
   std::set<std::string> keeper_;  // the one that is dialled, and the one that it announces
-  std::vector<saved_contacts::lost_peer> lost_;
+  std::vector<lost_peer> lost_;
   counters& stats_;
   std::deque<outgoing> frames_;
 };

@@ -44,7 +44,7 @@ class member_report {
   member_report(const reported_parts& node, engine_status& to, instant now)
       : node_(node), to_(to), now_(now) {
     const std::uint64_t wall = node.identity.wall();
-    for (const saved_contacts::lost_peer& each : node.contacts.all_lost()) {
+    for (const lost_peer& each : node.contacts.all_lost()) {
       if (!each.name.empty())
         lost_[each.name] = {each.endpoint, std::chrono::milliseconds(wall - std::min(wall, each.since))};
     }
