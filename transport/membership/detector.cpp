@@ -158,6 +158,9 @@ void detector::exit(replica_id who, last_report& seen, const member* entry) {
   report(entry && entry->status == status::left ? change::left : change::died, who, seen.name);
   intents_.back().endpoint = seen.endpoint;
   intents_.back().replaced = !disputes_.named(seen.name).empty() || !disputes_.at(seen.endpoint).empty();
+  // The list may have dropped the profile.
+  intents_.back().had_vote =
+      has_vote(entry && entry->profile_time.value != 0 ? entry->profile.tags : seen.tags);
 }
 
 // Nodes that are cut off believe that all others are dead, and say so when they are back. A death without a

@@ -17,8 +17,9 @@ inline constexpr const char* paused_tag = "hearsay.paused";
 
 inline bool abstains(const member& one) { return one.profile.tags.contains(abstains_tag); }
 
-/// Whether a member counts in a majority until it leaves.
-inline bool has_vote(const member& one) { return !one.is_leaf() && !abstains(one); }
+/// Whether a member with these tags counts in a majority until it leaves.
+inline bool has_vote(const tag_map& tags) { return !tags.contains(hubs_tag) && !tags.contains(abstains_tag); }
+inline bool has_vote(const member& one) { return has_vote(one.profile.tags); }
 
 /// When a member has left for now. 0 if it has not left, or has left for good.
 inline timestamp paused_at(const member& one) {

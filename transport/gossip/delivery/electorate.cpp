@@ -20,20 +20,6 @@ void electorate::tick(instant now) {
   std::erase_if(vanished_, [now](const auto& each) { return each.second <= now; });
 }
 
-void electorate::observe(const membership::members& list, replica_id who) {
-  had_vote(list, who) ? void(without_vote_.erase(who)) : void(without_vote_.insert(who));
-}
-
-bool electorate::had_vote(const membership::members& list, replica_id who) const {
-  const membership::member* const member = list.find(who);
-  const bool has_profile = member != nullptr && member->profile_time != timestamp();
-  return has_profile ? membership::has_vote(*member) : !without_vote_.contains(who);
-}
-
-void electorate::sweep(const membership::members& list) {
-  std::erase_if(without_vote_, [&](replica_id who) { return list.find(who) == nullptr; });
-}
-
 voter_count electorate::count(const membership::members& list, timestamp expired) const {
   voter_count found;
   const auto named = list.by_name();

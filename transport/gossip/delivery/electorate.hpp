@@ -35,13 +35,6 @@ class electorate {
   void on_vanished(const std::string& name, instant until) { vanished_.insert_or_assign(name, until); }
   void tick(instant now);
 
-  /// Notes that the entry of a member has changed.
-  void observe(const membership::members& list, replica_id who);
-  /// Whether the last profile of a member was that of a voter. Until `sweep`, the list may have dropped it.
-  bool had_vote(const membership::members& list, replica_id who) const;
-  /// Forgets the members that the list has dropped.
-  void sweep(const membership::members& list);
-
   /// Members that have left for now before `expired` count nowhere. O(n log n).
   voter_count count(const membership::members& list, timestamp expired) const;
 
@@ -50,7 +43,6 @@ class electorate {
   instant first_heard_ = instant::max();
   std::set<replica_id> heard_;  // at most twice as many as there are members
   std::map<std::string, instant> vanished_;
-  std::set<replica_id> without_vote_;  // listed members
 };
 
 }  // namespace hearsay::gossip

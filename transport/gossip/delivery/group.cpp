@@ -380,10 +380,9 @@ void group::run_intents(instant now) {
       if (pruning_.is_revived(known(), who))
         update([who](auto& list, replica& me) { return list.declare_left(me, who, {}); }, now);
       pruning_.observe(known(), who, ago(pruning::established_after));
-      electorate_.observe(known(), who);
       mark_job(who);
     }
-    if (pruned) pruning_.sweep(known()), electorate_.sweep(known());
+    if (pruned) pruning_.sweep(known());
     drop_departed(changed, pruned, now);
     if (wanted.empty() && changed_.empty()) return;
   }
@@ -450,7 +449,7 @@ void group::report(const membership::intent& wanted, instant now) {
   }
   const bool lost = wanted.change == change::died && !wanted.replaced;  // a restart is no cause for alarm
   const membership::member* const member = known().find(wanted.who);
-  const bool lost_voter = lost && electorate_.had_vote(known(), wanted.who);
+  const bool lost_voter = lost && wanted.had_vote;
   if (lost_voter && (member == nullptr || member->incarnation == timestamp()))
     electorate_.on_vanished(wanted.text, now + vanishing_timeouts * own_.probe_timeout);
   // Hellos cannot reach a member that only dials out, and one that abstains finds back through its seeds.

@@ -66,6 +66,7 @@ struct intent {
   known_batches batches{};      ///< from an ack
   std::string endpoint{};       ///< in a report, that of the member
   bool replaced = false;        ///< in a report of a death: a live member has the same name or endpoint
+  bool had_vote = false;        ///< likewise: the member counted in a majority
 };
 
 /// The failure detector: decides which members are alive. It implements SWIM with Lifeguard (Dadgar, Phillips
