@@ -258,7 +258,7 @@ void dispatcher::on_hello(replica_id sender, const hello& body, instant now) {
   // or a new node believed any laptop, such a member would spread to all nodes as a dead one.
   if (with_.group && is_new && !body.lost.empty() &&
       (with_.seeds.nodes().contains(sender) || !with_.seeds.has_others()))
-    with_.group->inherit(body.lost);
+    with_.group->absent().inherit(body.lost);
   if (!fresh) return;
   with_.events.add(event_kind::peer_joined, sender, {}, body.endpoint);
   welcome(*remote, now);

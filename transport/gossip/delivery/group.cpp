@@ -196,15 +196,6 @@ std::vector<hidden_members::voter> group::hidden() const {
 
 bool group::remembers_others() const { return known().by_name().size() > 1; }
 
-std::vector<lost_peer> group::forgotten() const {
-  const auto all = known().by_name();
-  std::vector<lost_peer> found;
-  for (const lost_peer& each : with_.contacts.all_lost()) {
-    if (!each.name.empty() && !all.contains(each.name)) found.push_back(each);
-  }
-  return found;
-}
-
 bool group::misses_others() const {
   if (!returns_ && !voters().awaited.empty()) return true;
   const auto dead = [](const auto& each) {
@@ -216,7 +207,7 @@ bool group::misses_others() const {
     const peer* const remote = with_.peers.find(each.id);
     return remote == nullptr || remote->closed;
   };
-  return std::ranges::any_of(known().by_name(), dead) || !forgotten().empty() ||
+  return std::ranges::any_of(known().by_name(), dead) || !absent().unlisted().empty() ||
          std::ranges::any_of(all_hidden(), is_out_of_reach);
 }
 
@@ -229,10 +220,9 @@ timestamp group::ago(duration time) const {
 
 void group::forget(const std::string& name, instant now) {
   const auto all = known().by_name();
-  const auto& lost = with_.contacts.all_lost();
   const auto listed = all.find(name);
-  const auto contact = std::ranges::find(lost, name, &lost_peer::name);
-  if (name.empty() || (listed == all.end() && contact == lost.end()))
+  const lost_peer* const contact = absent().find(name);
+  if (name.empty() || (listed == all.end() && contact == nullptr))
     throw std::invalid_argument(
         fmt::format("cannot forget '{}': no member has this name. The status lists the members",
                     name.substr(0, membership::max_name_bytes)));
@@ -242,7 +232,7 @@ void group::forget(const std::string& name, instant now) {
         "cannot forget '{}': it is a current member. Stop it, and wait until it is believed to be dead",
         name));
   // The other nodes may remember it as a lost contact, too.
-  const membership::profile last{name, contact != lost.end() ? contact->endpoint : std::string(), {}, {}};
+  const membership::profile last{name, contact != nullptr ? contact->endpoint : std::string(), {}, {}};
   update([&](auto& list, replica& me) { return list.declare_left(me, who, last); }, now);
 }
 
@@ -258,8 +248,7 @@ void group::prune(bool alone, instant now) {
     update([&](auto& list, replica& me) { return list.prune(me, before, ago(own_.forget_after)); }, now);
 }
 
-// Nothing has to look for a member that has left. Only such a member leaves the list before its time. If it
-// stayed a lost contact, the last member could never leave.
+// Nothing has to look for a member that has left.
 void group::drop_departed(const std::vector<replica_id>& changed, bool pruned, instant now) {
   bool some = pruned;
   for (const replica_id who : changed) {
@@ -268,15 +257,7 @@ void group::drop_departed(const std::vector<replica_id>& changed, bool pruned, i
     if (peer* const remote = with_.peers.find(who); remote != nullptr && !remote->member)
       with_.peers.on_ended(*remote, now);
   }
-  if (!some || with_.contacts.all_lost().empty()) return;
-  const auto all = known().by_name();
-  const std::uint64_t recently = ago(own_.forget_after / 2).milliseconds();
-  const bool early = known().horizon().milliseconds() > recently;
-  with_.contacts.forget([&](const lost_peer& each) {
-    const auto found = all.find(each.name);
-    return found != all.end() ? found->second->second.status == membership::status::left
-                              : pruned && early && each.since > recently;
-  });
+  if (some) absent().drop_departed(pruned, ago(own_.forget_after / 2));
 }
 
 bool group::has_left(replica_id who) const {
@@ -307,21 +288,6 @@ void group::receive(const wire::frame& frame, instant now) {
 
 void group::on_hello(replica_id peer, const std::string& endpoint, instant now) {
   detector_.greeted(peer, endpoint, now);
-}
-
-void group::inherit(std::vector<lost_peer> members) {
-  const auto named = known().by_name();
-  std::erase_if(members, [&](const lost_peer& each) {
-    // The peer may have yet to hear that the member is back, was replaced, or was forgotten by the operator.
-    const auto refutes = [&](const auto& entry) {
-      const membership::member& listed = entry.second->second;
-      return listed.status != membership::status::dead &&
-             (listed.profile.name == each.name || listed.profile.endpoint == each.endpoint);
-    };
-    return each.name.empty() || !membership::profile{each.name, each.endpoint, {}, {}}.fault().empty() ||
-           std::ranges::any_of(named, refutes);
-  });
-  with_.contacts.add(std::move(members));
 }
 
 void group::moved(instant now) {

@@ -22,6 +22,7 @@
 #include "transport/gossip/delivery/electorate.hpp"
 #include "transport/gossip/delivery/hidden_members.hpp"
 #include "transport/gossip/delivery/holders.hpp"
+#include "transport/gossip/delivery/lost_members.hpp"
 #include "transport/gossip/delivery/pruning.hpp"
 #include "transport/gossip/delivery/reunion.hpp"
 #include "transport/gossip/ledger/durability.hpp"
@@ -80,8 +81,8 @@ class group {
   voter_count voters() const { return electorate_.count(known(), ago(own_.forget_after)); }
   /// True if this node knows of another member, even one that is dead or has left.
   bool remembers_others() const;
-  /// The dead voters that the list has forgotten after a day without contact.
-  std::vector<lost_peer> forgotten() const;
+  /// The voters that have died without a successor.
+  lost_members absent() const { return {known(), with_.contacts}; }
   /// True if another member is dead, and does not abstain. Unless this node plans to return itself, also if a
   /// voter has left for now.
   bool misses_others() const;
@@ -125,8 +126,6 @@ class group {
   void moved(instant now);
   /// Reports that a peer said hello.
   void on_hello(replica_id peer, const std::string& endpoint, instant now);
-  /// Takes over the members that a peer has lost, unless this node knows better.
-  void inherit(std::vector<lost_peer> members);
   /// Makes a member a peer again that was believed to be dead and has sent a frame. Returns null if it is
   /// unknown or has left.
   peer* restore_peer(replica_id sender, instant now);

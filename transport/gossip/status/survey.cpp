@@ -119,7 +119,7 @@ std::set<std::string> survey::missed_nodes(instant now) const {
   if (with_.group) {
     for (const auto& [who, member] : with_.group->known().all())
       endpoints.insert(member.profile.endpoint), ids.insert(who);
-    for (const auto& each : with_.group->forgotten())
+    for (const auto& each : with_.group->absent().unlisted())
       names.insert(each.name), endpoints.insert(each.endpoint);
   }
   for (std::string& seed : with_.seeds.down(endpoints, ids, now)) names.insert(std::move(seed));
