@@ -323,6 +323,13 @@ TEST_CASE("disks grow by a few bytes for each restart", "[long][longest]") {
     }
     return size;
   };
+  // A checkpoint between a restart and the opening of the set has saved its deltas, which are as large as
+  // batches.
+  const auto compact_size = [&] {
+    for (std::size_t i = 0; i < net.size(); ++i) net[i].compact_storage();
+    net.run_for(1s);
+    return disk_size(false);
+  };
   std::size_t early = 0;
   for (std::uint64_t restart = 0; restart < 300; ++restart) {
     const std::size_t who = restart % net.size();
@@ -333,12 +340,12 @@ TEST_CASE("disks grow by a few bytes for each restart", "[long][longest]") {
       net.insert(i % net.size(), i);
       net.run_for(6s);
     }
-    if (restart == 100) early = disk_size(false);
+    if (restart == 100) early = compact_size();
   }
   net.run_for(1min);
   CHECK(net.run_until(net.now() + 1min, [&] { return net.equal(); }));  // each node folds at its own time
-  CHECK(disk_size(false) < early + 200 * net.size() * 32);
   CHECK(disk_size(true) < net.size() * 2 * options.checkpoint_bytes);
+  CHECK(compact_size() < early + 200 * net.size() * 32);
   CHECK(net[0].versions().entries().size() < 50);
 }
 
