@@ -272,8 +272,8 @@ class Node:
     def catch_up(self, quiet: Seconds = 2, timeout: Seconds | None = None) -> bool:
         """Waits until this node has the data of a peer that has caught up itself.
 
-        Returns False if nothing has arrived for the time `quiet`, or after `timeout`.
-        See docs/guide/node.md#wait-for-data.
+        Returns False if nothing has arrived for the time `quiet`, or after `timeout`. A node that has caught up
+        once returns True at once, also if it has been cut off since. See docs/guide/node.md#wait-for-data.
         """
         return self._call(_native.node_catch_up, timeout_ms(quiet), timeout_ms(timeout))
 
