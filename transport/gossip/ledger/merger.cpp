@@ -75,15 +75,18 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
 
 // Returns the stamps of the puts that the object has to erase again, since their writer would never get the
 // tombstone to which they lose.
-causal_context merger::settle_late_puts(const decoded_parts& parts, const object_state& state, bool is_copy) {
+causal_context merger::settle_late_puts(const decoded_parts& parts, object_state& state, bool is_copy) {
+  const bool erases = role_rules(with_.options).erases_late_puts;
+  // The storage may still have a tombstone that the object has dropped. It would erase the put silently when
+  // the object is loaded again.
+  const bool disk_differs = with_.recorder && state.has_dropped_tombstones();
+  if (!erases && !disk_differs) return {};
   const timestamp expired = tombstones_before(with_.identity.wall(), with_.options.keep_removals);
   const auto is_old = [expired](const auto& each) { return each->newest < expired; };
   if (!is_copy && std::ranges::none_of(parts, is_old)) return {};  // a batch has the writes of one moment
   late_entries late(parts, state, expired);
-  // The storage may still have a tombstone that the object has dropped. It would erase the put silently when
-  // the object is loaded again.
-  if (late.has_new_key && with_.recorder) with_.recorder->copied();
-  return role_rules(with_.options).erases_late_puts ? std::move(late.erased) : causal_context();
+  if (late.has_new_key && disk_differs) with_.recorder->copied(), state.on_checkpoint_due();
+  return erases ? std::move(late.erased) : causal_context();
 }
 
 std::optional<refusal> merger::merge_waiting(object_table::row* to, set_aside_delta& delta, instant now,

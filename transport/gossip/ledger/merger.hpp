@@ -78,7 +78,7 @@ class merger {
   /// Continues the merge of an object, and carries out its orders. False if the program uses the object.
   bool resume(const object_key& key, std::size_t budget, instant now);
   std::size_t merge_budget() const;
-  causal_context settle_late_puts(const decoded_parts& parts, const object_state& state, bool is_copy);
+  causal_context settle_late_puts(const decoded_parts& parts, object_state& state, bool is_copy);
   void retry_waiting(object_table::row* of, instant now);
 
   const needs with_;

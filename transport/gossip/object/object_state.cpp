@@ -347,7 +347,7 @@ void object_state::keep_removals_for(duration time) {
 
 object_state::swept object_state::sweep(const cutoffs& expired, instant now) {
   assert(arriving_.empty() && "nobody may see half a delta");
-  state_.forget_tombstones(state_.expired_tombstones(expired));
+  has_dropped_ |= state_.forget_tombstones(state_.expired_tombstones(expired));
   swept result;
   if (expired.may_write && sweeper_.due(expired, now)) {
     cutoffs own = expired;

@@ -107,7 +107,8 @@ class any_value {
   virtual std::optional<std::uint64_t> last_dots(replica_id writer) const = 0;
   virtual void for_each_total(replica_id writer, hearsay::detail::total_visitor visit) = 0;
   virtual void written_by(replica_id writer, any_value& result) const = 0;
-  virtual void forget_tombstones(timestamp before) = 0;
+  /// Returns false if the value has certainly kept all tombstones of its lww_maps.
+  virtual bool forget_tombstones(timestamp before) = 0;
   virtual void collect(hearsay::detail::collection& how, any_value& result) = 0;
   /// Returns the result of `detail::restamped`, or null if that is bottom.
   virtual value_ptr restamped(const any_value& delta, hearsay::detail::restamp_rule rule) const = 0;
@@ -233,7 +234,16 @@ class value_of final : public any_value {
   void written_by(replica_id writer, any_value& result) const override {
     set(result, hearsay::written_by(value, writer));
   }
-  void forget_tombstones(timestamp before) override { hearsay::forget_tombstones(value, before); }
+  bool forget_tombstones(timestamp before) override {
+    if constexpr (facts.restampable) {
+      const auto earlier = fingerprint_of(value);
+      hearsay::forget_tombstones(value, before);
+      return !(fingerprint_of(value) == earlier);
+    } else {
+      hearsay::forget_tombstones(value, before);
+      return false;
+    }
+  }
   void collect(hearsay::detail::collection& how, any_value& result) override {
     set(result, hearsay::detail::collect(value, how));
   }

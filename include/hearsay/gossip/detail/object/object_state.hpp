@@ -131,6 +131,10 @@ class object_state {
   swept sweep(const cutoffs& expired, instant now);
   /// Makes the next call of `sweep` look for erased sums, if this node has written to the object.
   void hurry_sweep();
+  /// True if `sweep` may have dropped tombstones of an lww_map since the last call of `on_checkpoint_due`.
+  bool has_dropped_tombstones() const { return has_dropped_; }
+  /// Notes that the storage is about to drop them, too.
+  void on_checkpoint_due() { has_dropped_ = false; }
 
   /// @name Writer ids that pass from one process to the next; see `ticket`
   /// `name` is `writer_trace::object`.
@@ -223,6 +227,7 @@ class object_state {
   state_hash hash_;         // of the state, or of an earlier one
   expired_entries expired_;
   bool has_expired_ = false;  // some entry has ended here
+  bool has_dropped_ = false;  // see `has_dropped_tombstones`
   sweeper sweeper_;
   duration keep_removals_{0};
   std::size_t wasted_ = 0;     // see `swept`
