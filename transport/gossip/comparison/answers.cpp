@@ -213,7 +213,8 @@ class answers::finding {
 
   bool add_unequal(const object& type, object_state& state, const cutoffs& expired) {
     // A state whose tombstones have all expired has the hash of an empty one, but the asker may need them.
-    if (state.empty()) return true;
+    // Once they are gone, the asker has to learn that it has entries which this state lacks.
+    if (state.empty() && (asked_.sum == state_hash::no_content || state.all_receipts().empty())) return true;
     if (asked_.sum != state_hash::no_content) {  // else it is a new node, for which no hash is needed
       state.add_hash(hash_, expired);
       if (!hash_.value()) return false;

@@ -470,8 +470,19 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
     return;
   }
   known.from_state = found.open;
+  if (asked && asked->tells == question::about::sum && found.has != piece::extent::some &&
+      found.has != piece::extent::none)
+    known.needs_all |= may_hide_dead_entries(found.object);
   if (with_.copies.refused(found.object)) return with_.questions.drop(found.object);
   advance(asked ? *asked : first, &found);
+}
+
+// A reader can have all receipts of its server, and still an entry that the server has erased again. An audit
+// shows that, but the server gives a reader no turn.
+bool comparison::may_hide_dead_entries(const object_key& key) const {
+  if (!with_.identity.reads_only() || run_->kind != scope::all || run_->lagging) return false;
+  const object_table::entry* const mine = with_.objects.find(key);
+  return mine != nullptr && has_old_receipts(*mine, with_.identity.wall(), with_.options);
 }
 
 void comparison::advance(const question& asked, const piece* found) {
@@ -510,7 +521,7 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
   const bool more = next.counter != 0 && asked.receipts->from < next && !with_.copies.refused(found.object);
   with_.questions.notes_on(found.object).has_receipts = !more;
   if (found.has != piece::extent::none) return false;
-  question again{.object = found.object, .tells = asked.tells};
+  question again{.object = found.object, .tells = asked.tells, .open = asked.open};
   if (more) again.receipts = {0, next};
   with_.questions.ask(again);
   return true;

@@ -184,6 +184,7 @@ class comparison {
   bool follow_era(piece& found, replica_id from, instant now);
   void take(piece& found, const question* asked, replica_id from, instant now);
   bool take_receipts(const piece& found, const question& asked);
+  bool may_hide_dead_entries(const object_key& key) const;
   void advance(const question& asked, const piece* found);
   void on_claims(claims told, std::uint64_t calm, instant now);
   void catch_up(instant now);

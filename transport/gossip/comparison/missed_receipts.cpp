@@ -14,6 +14,12 @@ bool has_stamp_before(const causal_context& receipts, timestamp time) {
 
 }  // namespace
 
+bool has_old_receipts(const object_table::entry& mine, std::uint64_t wall, const options& settings) {
+  if (!mine.state) return false;
+  const object::turn state = mine.state->try_turn();
+  return !state || has_stamp_before(state->all_receipts(), tombstones_before(wall, settings.keep_removals));
+}
+
 missed_receipts::missed_receipts(const object_table::entry& mine, const causal_context& theirs,
                                  std::uint64_t wall, const options& settings) {
   if (theirs.empty()) return;

@@ -8,6 +8,10 @@
 
 namespace hearsay::gossip {
 
+/// True if an open object has receipts of writes so old that their tombstones may be gone, or if the program
+/// uses it. `wall` is the time in milliseconds.
+bool has_old_receipts(const object_table::entry& mine, std::uint64_t wall, const options& settings);
+
 /// What the receipts of a peer say about an object with content. While the program uses the object, this
 /// assumes the worst.
 struct missed_receipts {

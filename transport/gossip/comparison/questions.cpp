@@ -113,7 +113,10 @@ bool questions::advance(const question& asked, const piece* found) {
     next = {.object = asked.object, .seen = asked.seen, .at = found->next, .open = found->open};
   } else if (asked.tells == about::sum) {
     if (found && found->has == piece::extent::more) next = {.object = asked.object};
-    if (known != about_.end() && known->second.needs_all) next = everything;
+    if (known != about_.end() && known->second.needs_all) {
+      next = everything;
+      if (!known->second.has_receipts) next->receipts = receipts_request();  // even if they are equal
+    }
   } else if (found && found->has == piece::extent::more && split(asked)) {
     // Its halves are asked next.
   } else if (asked.seen.replicas() > strips::most_pieces || (found && found->has == piece::extent::more) ||

@@ -70,6 +70,8 @@ class merger {
   void prepare(whole_delta& delta, instant now);
   /// Continues unfinished merges, and tries again to merge the deltas whose retry time has come.
   void retry(instant now);
+  /// The rule for a delta, or for a peer's copy of an object.
+  object_state::dead_entry_rule rule_for_dead_entries(bool is_copy) const;
   /// Does what the result of `object_state::merge` calls for.
   void after_merge(const std::shared_ptr<object>& state, const object_state& locked,
                    object_state::merged result, instant now);

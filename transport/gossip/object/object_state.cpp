@@ -126,10 +126,8 @@ void object_state::merge_part(any_value& part, bool with_receipt) {
       state_.restamped(part, [&, expired = tombstones_before(wall_, keep_removals_)](const auto& pair) {
         return receipts_.judge(pair, with_receipt, expired);
       });
-  if (tombstones) {
-    part.merge(*tombstones);
-    answer_with(*tombstones);
-  }
+  if (tombstones && dead_entries_ != dead_entry_rule::take) part.merge(*tombstones);
+  if (tombstones && dead_entries_ == dead_entry_rule::erase_again) answer_with(*tombstones);
   expired_.on_delta(part);
   if (listeners_.need_delta(false)) return change([&](any_value& changes) { state_.absorb(part, changes); });
   assert(noted_.empty() && "a flush would send what this part changes");

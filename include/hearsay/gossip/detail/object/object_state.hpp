@@ -50,6 +50,13 @@ class object_state {
     changed,  ///< the state has changed meanwhile
   };
 
+  /// What a merge does with an entry of an lww_map that the receipts show as erased; see `receipts::judge`.
+  enum class dead_entry_rule : std::uint8_t {
+    erase_again,  ///< it makes a tombstone, and sends that to all peers
+    erase_here,   ///< it sends nothing
+    take,         ///< it merges the entry like any other
+  };
+
   /// Tombstones that take less memory are no problem to report.
   static constexpr std::size_t much_waste = std::size_t{16} << 20;
   /// A budget for `merge` that leaves nothing.
@@ -64,6 +71,8 @@ class object_state {
                const causal_context& receipt = {}, const causal_context& erased = {});
   /// Says whether the next merges may answer with repairs, if `options::repair_merges` is on.
   void allow_repairs(bool allowed);
+  /// Says what the next merges do with an entry that was erased before.
+  void treat_dead_entries(dead_entry_rule rule) { dead_entries_ = rule; }
   /// All receipts of the object; see `gossip::receipts`.
   const causal_context& all_receipts() { return receipts_.all(); }
   /// See `any_value::restamped`.
@@ -228,6 +237,7 @@ class object_state {
   expired_entries expired_;
   bool has_expired_ = false;  // some entry has ended here
   bool has_dropped_ = false;  // see `has_dropped_tombstones`
+  dead_entry_rule dead_entries_ = dead_entry_rule::erase_again;
   sweeper sweeper_;
   duration keep_removals_{0};
   std::size_t wasted_ = 0;     // see `swept`
