@@ -308,13 +308,15 @@ void space_table::unload(entry& of, bool whole) {
   of.is = phase::closing;
   of.exists |= written != 0;
   of.last_write = std::max(of.last_write, written);
-  const bool had_content = written == 0 && of.known.rests_with;
+  const std::optional<fingerprint> stored = written == 0 ? of.known.rests_with : std::nullopt;
   if (whole) of.known = {of.name(), live->content(), live->size_bound()};
   if (!whole) of.known.rests_with.reset();
   if (of.known.rests_with)
     tickets_.put(of.name(), of.known.rests_with->vector, live->engine().take_tickets());
   with_.expiries.raise(live->engine().expired_until());
-  if (of.exists && of.known.rests_with && !had_content)
+  // The hash of the states also changes when tombstones expire. With the old one, each audit would wake the
+  // space.
+  if (of.exists && of.known.rests_with && !(stored && stored->matches(*of.known.rests_with)))
     of.last_write = with_.disk.write({.space = of.known, .urgent = stopping_});
   if (!whole) with_.disk.hurry();
   writing_.insert(of.name());
