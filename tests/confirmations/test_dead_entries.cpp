@@ -324,7 +324,10 @@ TEST_CASE("a node that waits in vain for its judge is a copy for all others") {
 }
 
 TEST_CASE("an old offline erase reaches the members, although its node only ever visits for two seconds") {
+  const std::string obstacle = GENERATE("none", "late opening", "writes", "unopened here", "unopened there");
+  CAPTURE(obstacle);
   absence all(false, 3, 10, {1, 2});
+  if (obstacle.starts_with("unopened")) all.write(0, confirmation_scenes::set, 0);
   all.write(0, map, 2);
   all[0].compact_storage();  // so the tombstone leaves the disk, too
   all.run_for(1min);
@@ -335,13 +338,23 @@ TEST_CASE("an old offline erase reaches the members, although its node only ever
   REQUIRE(all.sync(0, 3));
   all.run_for(2s);
   all.crash(0);
+  if (obstacle == "unopened here")
+    all.read(1, confirmation_scenes::set), all.read(2, confirmation_scenes::set);
+  if (obstacle == "writes") {
+    all.options.log_bytes = 1 << 20;  // or each write would cause a comparison
+    for (const std::size_t each : {1u, 2u}) all.restart_with_data(each, all.options), all.read(each, map);
+  }
   all.run_for(5min + GENERATE(0s, 3s, 6s));
   REQUIRE(all.read(1, map).contains(0));
   all.restart_with_data(0, all.options);
+  if (obstacle == "late opening") all.run_for(1s);
+  if (obstacle == "unopened there") all.read(0, confirmation_scenes::set);
   all.read(0, map);
-  all.run_for(2s);
+  for (int times = 0; times < 20; ++times, all.run_for(100ms)) {
+    if (obstacle == "writes") all.write(1, map, 2);
+  }
   all.crash(0);
-  all.run_for(1min);
+  all.run_for(11min);  // the others have no hash if an object is unopened
   CHECK((all.read(1, map) == live && all.read(2, map) == live));
 }
 

@@ -257,7 +257,7 @@ void spaces::return_after_a_day(const std::function<void()>& meanwhile) {
 }
 
 // A client puts a key offline, and another one erases it later. The first one returns after a day, for visits
-// that are too brief for an audit.
+// that are shorter than the pause between audits.
 void spaces::put_before_old_erase() {
   process &late = processes.front(), &eraser = processes.at(1);
   const auto map_at = [&](gossip::engine& node) { return handle(node, kind::map, "ballast", now()); };
@@ -275,20 +275,38 @@ void spaces::put_before_old_erase() {
   set(eraser, nullptr);
   end_log(eraser);
   run(30h);
-  note(late.name, "brings an old put");
-  bool has_key = false;
-  for (int visits = 0; visits < 2; ++visits, run(2min)) {
-    start(late);
-    map_at(*late.node);
-    require(run(30s, [&] { return late.node->caught_up(); }), "a client that returns does not catch up");
-    sync(late, 2);
+  const auto visit = [&](process& by) {
+    start(by);
+    map_at(*by.node);
+    require(run(30s, [&] { return by.node->caught_up(); }), "a client that returns does not catch up");
+    if (!by.reader) sync(by, 2);
     run(2s);
-    has_key = map_at(*late.node).value().contains("late");
-    kill(late);
+    const bool has_key = map_at(*by.node).value().contains("late");
+    require(!by.reader || by.node->sealed() == 0, "a reader makes a batch");
+    kill(by);
+    run(2min);
+    return has_key;
+  };
+  // If the eraser has not opened the map when the put arrives, it drops that put when it does.
+  const bool opens_later = draw.one_in(2);
+  if (opens_later) {
+    const auto maker = std::exchange(world.make_object, nullptr);
+    start(eraser);
+    world.make_object = maker;
   }
-  for (server* each : servers_of(late.space))
-    require(map_at(*each->machine.core->copy_of(late.space, now())()).value().contains("late") == has_key,
-            "a client and its server differ on a put that has come after an erase");
+  note(late.name, "brings an old put");
+  visit(late);
+  kill(eraser);
+  visit(eraser);
+  for (process& each : processes) {
+    if (each.space != late.space || (&each != &late && !each.reader)) continue;
+    if (each.reader)
+      visit(each);  // its own tombstone of an earlier value can hide the put until the next load
+    const bool has_key = visit(each);
+    for (server* home : servers_of(late.space))
+      require(map_at(*home->machine.core->copy_of(late.space, now())()).value().contains("late") == has_key,
+              each.name + " and its server differ on a put that has come after an erase");
+  }
   settle();
 }
 

@@ -68,6 +68,7 @@ struct engine_parts {
   gossip::goals goals{{options, ledger.origins, ledger.objects, ledger.postponed}};
   gossip::joining joining{{options, ledger.gaps, ledger.written, ledger.late, peers, seeds, goals}};
   auditor audit;
+  gossip::old_maps old_maps;
   peer_search search{{options, random, ledger.versions, peers, out}};
   gossip::digests digests{{ledger.origins, ledger.versions}};
   fold_gossip folds{

@@ -547,6 +547,7 @@ void comparison::finish(instant now) {
   with_.copies.clear(true);
   with_.questions.clear();
   if (done.kind == scope::all) ++with_.stats.transfers;
+  if (done.kind == scope::check) ++finished_checks_;
   peer* const with = with_.peers.find(done.peer);
   if (!with || done.kind == scope::repair || done.kind == scope::compact) return;
   if (done.kind == scope::merge)
@@ -563,7 +564,7 @@ void comparison::finish(instant now) {
     offer_to(*with, now);
   }
   // This node may hold an entry whose tombstone is gone everywhere. Only a peer that sees the entry can tell.
-  if (done.kind == scope::check || (done.kind == scope::all && done.missed))
+  if (done.kind == scope::check || (done.kind == scope::all && (done.missed || !done.lagging)))
     with_.out.send(with->endpoint, offer{.vector = {}, .turn = true});
 }
 

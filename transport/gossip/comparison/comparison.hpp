@@ -111,6 +111,8 @@ class comparison {
   void check(const peer& with, instant now) {
     if (!run_) begin({.peer = with.id, .kind = scope::check}, now);
   }
+  /// Counts the checks that have reached their end.
+  std::uint64_t finished_checks() const { return finished_checks_; }
   /// Ends the comparison, and drops what has not been merged.
   void stop();
   /// Whether this node waits for an answer of this peer.
@@ -203,7 +205,8 @@ class comparison {
   std::map<replica_id, std::uint32_t> reverse_checks_;  // likewise, with `run::request`
   std::map<replica_id, std::uint32_t> finished_turns_;  // likewise; their answers wait for the end of a merge
   std::uint32_t questions_ = 0;                         // so far
-  std::size_t incomplete_ = 0;                          // number of incomplete objects at the last tick
+  std::uint64_t finished_checks_ = 0;
+  std::size_t incomplete_ = 0;  // number of incomplete objects at the last tick
   duration repair_pause_{0};
   bool may_repeat_repair_ = false;  // at once; false if the last one was such a repetition
   instant repair_at_{0};

@@ -58,6 +58,8 @@ class opener {
   void open_known_types(instant now);
   /// The same for one object.
   void open_if_known(object_table::row* which, instant now);
+  /// Counts the objects that have been opened.
+  std::uint64_t opened() const { return attached_; }
   /// Notes a batch from the storage. Its deltas cause no repairs.
   void note_stored(dot batch) { stored_.insert(batch); }
 

@@ -32,12 +32,12 @@ class role_rules {
   /// A server or a keeper sends the batches of all origins without a request, so an update costs one frame
   /// for each client or mirror.
   bool takes_pushes = in_space_ || mirror_;
-  /// Brief clients make no audits. If one node dropped a late put silently, because it still has an expired
-  /// tombstone in memory or on its disk, the others would keep that put for ever.
+  /// A client may end before its audit. If one node dropped a late put silently, because it still has an
+  /// expired tombstone in memory or on its disk, such clients would keep that put.
   bool settles_late_puts = in_space_;
-  /// Only the disk of this node may know of an erase, and each of its processes may end before the first
-  /// regular audit. In a space, an audit could wake the server.
-  bool audits_at_once = stores_ && !in_space_ && !mirror_;
+  /// Only the disk of this node may have a dead entry, or know of its erase, and each of its processes may
+  /// end before the first regular audit.
+  bool compares_old_maps = stores_ && !server_ && !mirror_;
   /// No operator looks after the folder of a client, and what a user deletes must not stay on a server.
   bool keeps_rollback_files = !in_space_;
 
@@ -67,6 +67,8 @@ class role_rules {
 
   /// The transport of a client dials a server, which takes the place of the seeds and is the only other copy.
   bool relies_on_server = client_;
+  /// A check would wake a sleeping space, and cost the server two comparisons for each visit.
+  bool prefers_audits = client_;
   /// A server would not take the fold of a reader, and makes its own.
   bool makes_folds = !client_;
   /// A client has one server and a few siblings, and the timers of a hidden tab would hold its rounds up.

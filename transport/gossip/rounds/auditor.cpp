@@ -56,8 +56,11 @@ void auditor::tick(instant now) {
 }
 
 bool auditor::hurry(instant now) {
-  if (std::exchange(hurried_, true)) return false;
+  if (prepare_hash_of_all(with_.objects, with_.retention.expired()) == object_state::progress::changed)
+    return false;
   next_ = std::min(next_, now);
+  last_ = {};
+  tick(now);
   return true;
 }
 

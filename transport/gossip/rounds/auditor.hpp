@@ -49,7 +49,7 @@ class auditor {
   /// When `tick` must be called next.
   instant next() const { return working_ ? instant{0} : next_check_; }
 
-  /// The first call makes an audit due now, and returns true. Further calls do nothing.
+  /// Makes an audit due now. Returns false if this node can have no hash at the moment.
   bool hurry(instant now);
 
   /// True if a digest should carry the hash of all states.
@@ -83,7 +83,6 @@ class auditor {
   audit last_;  // of this node
   bool working_ = false;
   bool ready_ = false;
-  bool hurried_ = false;
   std::optional<question> asked_;
   instant next_comparison_{0};
   instant next_check_ = instant::max();

@@ -125,6 +125,7 @@ void rounds::answered_by(const peer& from) {
 
 void rounds::tick(instant now) {
   notice(now);
+  if (with_.old_maps.tick(now)) wake(now);
   with_.audit.tick(now);
   if (contact_ && contact_->until <= now) end_contact(now);
   if (next_round_ <= now) {
@@ -152,7 +153,8 @@ instant rounds::next() const {
   const bool changed = noticed_ != with_.versions.hash();
   const bool written = noticed_own_ != with_.versions.at(with_.identity.id());  // see `send_unasked`
   const instant soonest = written || interval_ > with_.options.round_min ? instant{0} : soonest_round_;
-  instant next = std::min(with_.audit.next(), changed ? std::min(next_round_, soonest) : next_round_);
+  instant next = std::min(
+      {with_.audit.next(), with_.old_maps.next(), changed ? std::min(next_round_, soonest) : next_round_});
   if (contacts_left_ > 0) {
     const instant free = std::max(contact_ ? contact_->until : instant{0}, with_.requests.all_due());
     next = std::min(next, free);
@@ -190,6 +192,7 @@ void rounds::begin_contact(instant now) {
   }
   contact_ = contact{to->id, body.demand.time, now + with_.peers.wait_for(*to), body.hash};
   if (to->agreed == body.hash) silent_hash_ = body.hash;  // it has just had the same vector
+  contact_->audits = body.states.has_value();
   contact_->fresh = fresh_contacts_ > 0 && fresh_contacts_-- > 0;
   ++with_.stats.rounds;
   if (now < introduce_until_) with_.out.send(to->endpoint, hello{with_.options.endpoint, true});
@@ -205,10 +208,12 @@ void rounds::end_contact(instant now) {
     ++contacts_left_;
   }
   silent_hash_ = contact_->hash;
-  if (silent_hash_ == with_.versions.hash()) hurry_audit(now);
-  if (const peer* const silent = with_.peers.find(contact_->peer);
-      silent != nullptr && with_.joining.needs_vector(now))
-    ask_vector(*silent, now);
+  if (const peer* const silent = with_.peers.find(contact_->peer)) {
+    const bool is_equal = silent_hash_ == with_.versions.hash();
+    if (is_equal && contact_->audits) with_.old_maps.on_audited(*silent);
+    if (is_equal && with_.old_maps.on_equal(*silent, now)) wake(now);
+    if (with_.joining.needs_vector(now)) ask_vector(*silent, now);
+  }
   if (const peer* const first = with_.joining.has_new_goal()) ask_vector(*first, now);
   with_.search.on_silence(contact_->fresh, now);
   contact_.reset();
@@ -259,12 +264,7 @@ void rounds::on_equal_digest(peer& from, const digest& body, instant now) {
   from.joining = false;
   from.agreed = spread_hash_ = body.hash;
   if (body.states) with_.audit.check(from, *body.states, now);
-  hurry_audit(now);
-}
-
-// An audit shows something only once the peers have the same version vector.
-void rounds::hurry_audit(instant now) {
-  if (role_rules(with_.options).audits_at_once && with_.joining.done() && with_.audit.hurry(now)) wake(now);
+  if (with_.old_maps.on_equal(from, now)) wake(now);
 }
 
 void rounds::serve(peer& to, const digest& body, instant now) {

@@ -29,6 +29,7 @@
 #include "transport/gossip/rounds/fold_gossip.hpp"
 #include "transport/gossip/rounds/joining.hpp"
 #include "transport/gossip/rounds/newcomers.hpp"
+#include "transport/gossip/rounds/old_maps.hpp"
 #include "transport/gossip/rounds/peer_search.hpp"
 
 namespace hearsay::gossip {
@@ -58,6 +59,7 @@ class rounds {
     gossip::comparison& comparison;
     const gossip::joining& joining;
     auditor& audit;
+    gossip::old_maps& old_maps;
     peer_search& search;
     gossip::digests& digests;
     batch_sender& sender;
@@ -137,6 +139,7 @@ class rounds {
     std::uint64_t hash;      // in the digest
     replica_id next_peer{};  // a peer with newer batches, contacted next if no answer comes
     bool fresh = false;      // true if hardly any peer can have the latest batch of this node
+    bool audits = false;     // true if the digest has the hash of all states
   };
 
   bool all_agree() const;
@@ -146,7 +149,6 @@ class rounds {
   void offer_own(const peer& to, instant now);
   void begin_contact(instant now);
   void end_contact(instant now);
-  void hurry_audit(instant now);
   bool expects_answer(instant now) const;
   bool has_changes() const { return with_.versions.hash() != spread_hash_; }
   bool may_retry() const { return has_changes() && retries_left_ > 0; }
