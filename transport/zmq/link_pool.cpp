@@ -76,9 +76,7 @@ link_pool::link* link_pool::find(const std::string& endpoint, instant now) {
   std::optional<parsed_endpoint> where;
   try {
     where = parse_endpoint(endpoint, purpose::connect, reach_of(options_));
-    // The key stands for the secret, which a peer behind a partition may have changed, as this node has.
-    if (keys_ && !options_.secret.empty() && !keys_->trusts(*where->key)) where->key = options_.key->id();
-    if (keys_ && !keys_->trusts(*where->key))
+    if (keys_ && !keys_->trusts(key_to_dial(*where->key)))
       throw std::invalid_argument(fmt::format("the key of {} is not trusted", endpoint));
   } catch (const std::invalid_argument& error) {
     ++counters_.dropped_endpoint;
@@ -92,7 +90,12 @@ link_pool::link* link_pool::find(const std::string& endpoint, instant now) {
     }));
     ++counters_.evicted;
   }
-  return &links_.emplace(endpoint, link{.where = std::move(*where), .due = now}).first->second;
+  return &links_.emplace(endpoint, link{.where = *where, .named_key = where->key, .due = now}).first->second;
+}
+
+// The key stands for the secret, which a peer behind a partition may have changed, as this node has.
+const public_key& link_pool::key_to_dial(const public_key& named) const {
+  return options_.secret.empty() || keys_->trusts(named) ? named : options_.key->id();
 }
 
 void link_pool::dial(link& to, instant now) {
@@ -100,7 +103,10 @@ void link_pool::dial(link& to, instant now) {
   to.since = now;
   try {
     zmq::socket_t socket = make_socket(context_, role::link, options_, to.where.ipv6);
-    if (keys_) keys_->secure_link(socket, *to.where.key);
+    if (keys_) {
+      to.where.key = key_to_dial(*to.named_key);  // the trusted keys can change between two attempts
+      keys_->secure_link(socket, *to.where.key);
+    }
     socket_monitor monitor(context_, socket, link_events, options_);
     // A peer that was unreachable may keep a link connecting most of the time, which must not slow each fork.
     const bool expected = to.where.scheme != parsed_endpoint::kind::inproc && to.failures == 0;

@@ -118,7 +118,8 @@ class link_pool {
   };
   struct link {
     enum class state { waiting, dialling, up };
-    parsed_endpoint where;
+    parsed_endpoint where;                  // with the key of the last attempt
+    std::optional<public_key> named_key{};  // in the endpoint
     state stage = state::waiting;
     std::optional<monitored_socket> connection{};
     std::optional<bytes> next_frame{};  // the frame to send when the connection is up
@@ -131,6 +132,7 @@ class link_pool {
   };
 
   link* find(const std::string& endpoint, instant now);
+  const public_key& key_to_dial(const public_key& named) const;
   void dial(link& to, instant now);
   void connected(link& to, instant now);
   void push(link& to, const bytes& frame, instant now);
@@ -152,7 +154,7 @@ class link_pool {
   std::size_t last_item_ = 0;
   connection_guard guard_;
   bytes greeting_;
- struct { std::string endpoint, path; } shortcut_;
+  struct { std::string endpoint, path; } shortcut_;
   std::map<std::string, link> links_;
   std::deque<std::string> readable_;  // the links that may have received frames
   std::map<std::string, std::string> outcomes_;

@@ -366,4 +366,22 @@ TEST_CASE("a socket file is removed with its owner, unless another socket has re
   std::filesystem::remove(path + "-old");
 }
 
+// A process of a shared folder that was made anew can read the note of its keeper before that keeper's secret.
+TEST_CASE("a link uses the key in its endpoint once that is trusted", "[link_pool]") {
+  const hearsay::key_pair own, other;
+  hearsay::node_options of_keeper = quick_options();
+  of_keeper.secret = other.secret() + ',' + own.secret();
+  const hearsay::node keeper(of_keeper);
+  security keys(own, {});
+  bench bench;
+  bench.options.secret = own.secret();
+  bench.options.key = own;
+  bench.pool.emplace(bench.context, bench.options, &keys, bench.count, bench.log, 42);
+  bench.send(keeper.endpoint(), "hello");
+  REQUIRE(bench.until([&] { return bench.count.dial_failures == 1; }));
+  keys.set_trusted({other.id()});
+  bench.tick();
+  CHECK(bench.until([&] { return bench.count.connects == 1; }));
+}
+
 }  // namespace link_pool_test
