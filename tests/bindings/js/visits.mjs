@@ -50,6 +50,11 @@ for (const seed of seeds(scaled(8))) test(`no write that was kept or saved is lo
   const { home, new_tab, tab, load } = await tabs(t, servers), open = [], old = new Set(), asleep = new Map();
   const good_token = home.token = (user) => token(user, "list", "write", 2);
   const witness = await new_tab(`${home.address}/blank`);
+  // If one tab created this map, the counts of another tab would be hidden at a server that has only got the second tab's update.
+  const founder = await tab();
+  await founder.evaluate("space.document('all').set('/counts', {}), Promise.all([space.keep(), space.sync()])");
+  for (const each of servers) await until(() => each.value("list", "all"), { counts: {} });
+  await founder.close();
   let written = 0;
   const write = (page, count) => page.evaluate((from, count) => {
     const all = space.document("all");
