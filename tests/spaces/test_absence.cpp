@@ -220,14 +220,14 @@ TEST_CASE_METHOD(late_put,
   end_log();
   all.run(20h);
   REQUIRE(visit(ann));
-  visit(reader);
   for (int times = 0; times < 2; ++times) CHECK(visit(reader));
   CHECK(is_stored());
 }
 
 TEST_CASE_METHOD(late_put,
                  "a reader loses an entry that its server has erased again, also without that batch") {
-  const bool is_last_key = GENERATE(false, true);
+  const bool is_last_key = GENERATE(false, true), opens_all = GENERATE(true, false);
+  CAPTURE(is_last_key, opens_all);
   all.run(20h);
   const auto maker = std::exchange(all.make_object, nullptr);
   bob.start();  // he will drop the put when he opens the map
@@ -241,14 +241,51 @@ TEST_CASE_METHOD(late_put,
     carl.stop();
   }
   all.run(20h);
-  visit(reader);
   REQUIRE(visit(reader));
   REQUIRE_FALSE(visit(bob));
   end_log("map 2");  // so the first one gets no further receipts
-  reader.start();
+  if (!opens_all) all.make_object = nullptr;
+  reader.start(), has_key(reader);
   all.run(2s);
   CHECK(reader.engine->stats().transfers != 0);
   CHECK_FALSE(has_key(reader));
+}
+
+TEST_CASE("a reader does not take an erased key back from a server that has missed the erase") {
+  absent_server site(2);
+  device& reader = site.all.add_device({"rita", "list", right::read}, {site.first.name});
+  site.all.run(10s);
+  reader.crash(), site.first.stop(), site.second.start();
+  device& bob = site.all.add_device({"bob"}, {site.second.name});
+  site.write(bob, [](map& to, hearsay::replica& me) { to.put(me, -1, -1); });
+  reader.servers = {site.second.name};
+  reader.start();
+  site.all.run(1min);
+  const map shown = reader.engine->open<map>("map", site.all.now)->read([](map each) { return each; });
+  CHECK((shown.contains(-1) && !shown.contains(0)));
+  CHECK(reader.engine->sealed() == 0);
+}
+
+TEST_CASE_METHOD(late_put, "an old offline erase outlasts a visit without the right to write") {
+  const auto has_other_key = [&](gossip::engine& at) {
+    return at.open<map>("map", all.now)->read([](const map& each) { return each.contains(1); });
+  };
+  server.stop(), carl.start();
+  change(carl, [](map& to, hearsay::replica& me) { to.erase(me, 1); });
+  all.run(1s);
+  carl.crash(), server.start();
+  end_log();
+  all.run(20h);
+  carl.token.access = right::read;
+  carl.start();
+  all.run(5s);
+  CHECK_FALSE(has_other_key(*carl.engine));
+  carl.stop();
+  carl.token.access = right::write;
+  carl.start();
+  all.run(5s);
+  REQUIRE(carl.sync());
+  CHECK_FALSE(has_other_key(*server.core->copy_of("list", all.now)()));
 }
 
 TEST_CASE_METHOD(late_put, "the audit of a brief client lets its space sleep if they agree") {

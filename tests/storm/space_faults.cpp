@@ -300,8 +300,6 @@ void spaces::put_before_old_erase() {
   visit(eraser);
   for (process& each : processes) {
     if (each.space != late.space || (&each != &late && !each.reader)) continue;
-    if (each.reader)
-      visit(each);  // its own tombstone of an earlier value can hide the put until the next load
     const bool has_key = visit(each);
     for (server* home : servers_of(late.space))
       require(map_at(*home->machine.core->copy_of(late.space, now())()).value().contains("late") == has_key,

@@ -166,6 +166,11 @@ bool comparison::is_open(const object_key& key) const {
   return entry != nullptr && entry->state;
 }
 
+bool comparison::is_server(replica_id who) const {
+  const peer* const remote = with_.peers.find(who);
+  return remote != nullptr && remote->attached == role::server;
+}
+
 void comparison::begin_merge(instant now) {
   auto next = merges_.extract(merges_.begin());
   std::erase_if(next.mapped().objects, [this](const object_key& key) { return !is_open(key); });
@@ -427,6 +432,10 @@ void comparison::on_claims(claims told, std::uint64_t calm, instant now) {
   if (my.first) return with_.copies.on_claims(my.peer, *my.first, told, calm, now);
   my.first = std::move(told);
   if (my.kind == scope::all) with_.origins.look_ahead(my.first->vector);
+  // A server that lacks batches may lack an erase, also one that this client has made while it could write.
+  if (with_.identity.reads_only() && is_server(my.peer) &&
+      std::ranges::equal(my.first->vector, with_.versions.entries()))
+    with_.copies.let_overrule();
 }
 
 // Returns false if the piece is no object, or one that was erased.
@@ -472,17 +481,19 @@ void comparison::take(piece& found, const question* asked, replica_id from, inst
   known.from_state = found.open;
   if (asked && asked->tells == question::about::sum && found.has != piece::extent::some &&
       found.has != piece::extent::none)
-    known.needs_all |= may_hide_dead_entries(found.object);
+    on_other_sum(found.object);
   if (with_.copies.refused(found.object)) return with_.questions.drop(found.object);
   advance(asked ? *asked : first, &found);
 }
 
-// A reader can have all receipts of its server, and still an entry that the server has erased again. An audit
-// shows that, but the server gives a reader no turn.
-bool comparison::may_hide_dead_entries(const object_key& key) const {
-  if (!with_.identity.reads_only() || run_->kind != scope::all || run_->lagging) return false;
+void comparison::on_other_sum(const object_key& key) {
+  run_->differs = true;
+  // A reader can have all receipts of its server, and still an entry that the server has erased again. The
+  // server gives it no turn.
   const object_table::entry* const mine = with_.objects.find(key);
-  return mine != nullptr && has_old_receipts(*mine, with_.identity.wall(), with_.options);
+  if (with_.copies.overrule() && mine != nullptr &&
+      has_old_receipts(*mine, with_.identity.wall(), with_.options))
+    with_.questions.notes_on(key).needs_all = true;
 }
 
 void comparison::advance(const question& asked, const piece* found) {
@@ -511,10 +522,8 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
     const missed_receipts missed(*mine, receipts, with_.identity.wall(), with_.options);
     run_->missed |= mine->state && missed.any;
     // No server looks at the entries of a reader, which could make it erase any key in that way.
-    const peer* const source = with_.peers.find(run_->peer);
-    const bool judges_itself =
-        with_.identity.reads_only() || (role_rules(with_.options).erases_own_dead_entries &&
-                                        source != nullptr && source->attached == role::server);
+    const bool judges_itself = with_.identity.reads_only() ||
+                               (role_rules(with_.options).erases_own_dead_entries && is_server(run_->peer));
     with_.questions.notes_on(found.object).needs_all |=
         missed.old && judges_itself && mine->state && asked.tells == question::about::sum;
   }
@@ -533,9 +542,8 @@ void comparison::finish(instant now) {
   with_.copies.finish_restores(now);
   if (done.kind == scope::all) before_copy_ = with_.versions, copied_at_ = now;
   if (done.kind != scope::check && done.kind != scope::reverse) {
-    const peer* const remote = with_.peers.find(done.peer);
-    const bool is_server = remote != nullptr && remote->attached == role::server;
-    with_.review.conclude({done.kind == scope::all, *done.first, *done.last, done.unlisted, is_server}, now);
+    with_.review.conclude(
+        {done.kind == scope::all, *done.first, *done.last, done.unlisted, is_server(done.peer)}, now);
   }
   std::size_t wasted = 0;
   for (const auto& [key, found] : with_.questions.all_notes())

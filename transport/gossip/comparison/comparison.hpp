@@ -111,8 +111,9 @@ class comparison {
   void check(const peer& with, instant now) {
     if (!run_) begin({.peer = with.id, .kind = scope::check}, now);
   }
-  /// Counts the checks that have reached their end.
-  std::uint64_t finished_checks() const { return finished_checks_; }
+  /// The same for some objects, as soon as no other comparison runs. The peer leaves out those that it has
+  /// not opened, and gets its turn only if one differs.
+  void check(const peer& with, std::set<object_key> some) { checks_with_ = with.id, checks_.merge(some); }
   /// Ends the comparison, and drops what has not been merged.
   void stop();
   /// Whether this node waits for an answer of this peer.
@@ -151,6 +152,7 @@ class comparison {
     scope kind = scope::all;
     bool lagging = false;  // this node lacks batches of the peer; else the reason is an audit or a check
     bool missed = false;   // the peer has receipts that an object with content lacks here
+    bool differs = false;  // an open object has another hash at the peer
     bool is_replacement = false;  // see `is_deserted`
     phase now_in = phase::asking;
     std::uint32_t request = 0;               // in the scopes merge and reverse; see `offer::number`
@@ -186,7 +188,7 @@ class comparison {
   bool follow_era(piece& found, replica_id from, instant now);
   void take(piece& found, const question* asked, replica_id from, instant now);
   bool take_receipts(const piece& found, const question& asked);
-  bool may_hide_dead_entries(const object_key& key) const;
+  void on_other_sum(const object_key& key);
   void advance(const question& asked, const piece* found);
   void on_claims(claims told, std::uint64_t calm, instant now);
   void catch_up(instant now);
@@ -196,6 +198,7 @@ class comparison {
   void answer_turns(instant now);
   bool is_snapshot(const object_key& key) const;
   bool is_open(const object_key& key) const;
+  bool is_server(replica_id who) const;
   void pull(instant now);
   void repair(instant now);
 

@@ -84,6 +84,11 @@ class copies {
   /// whose entries may never arrive if the peer has folded them since.
   void on_last_batches() { has_last_batches_ = true; }
 
+  /// Notes that this node is a reader, and the peer its server, with the same batches.
+  void let_overrule() { overrule_ = true; }
+  /// True after that call, until the parts are dropped.
+  bool overrule() const { return overrule_; }
+
   /// Decodes some parts, and hands over those that have waited long enough.
   void tick(instant now);
   /// When `tick` must be called next.
@@ -156,6 +161,7 @@ class copies {
   std::map<object_key, gap_cause> refused_;
   replica_id source_of_old_receipts_{};
   bool has_last_batches_ = false;
+  bool overrule_ = false;
   instant next_ = instant::max();
   unsigned drops_ = 0;
   instant first_drop_{0};

@@ -13,12 +13,12 @@ constexpr std::size_t most_recalled = 1024;  // batches that one call of `recall
 }  // namespace
 
 delta_intake::taken copy_intake::take_parts(const object_key& key, delta_parts& parts, instant now,
-                                            const snapshot_source* snapshot) {
+                                            const snapshot_source* snapshot, bool overrules) {
   using source = delta_intake::source;
   with_.written.on_peer_data();
   has_taken_ |= !key.name.starts_with(reserved_names);
-  const source from =
-      !with_.origins.ahead().empty() || with_.gaps.all().contains(key) ? source::copy : source::check;
+  const bool claims_more = !with_.origins.ahead().empty() || with_.gaps.all().contains(key);
+  const source from = claims_more ? source::copy : overrules ? source::server : source::check;
   const delta_intake::taken result = with_.deltas.take(key, parts, {}, from, now, snapshot);
   // A checkpoint writes the deltas of an unopened object at once. It need not begin again for each snapshot.
   const object_table::entry* const entry = with_.objects.find(key);

@@ -34,9 +34,10 @@ class copy_intake {
 
   explicit copy_intake(const needs& with) : with_(with) {}
 
-  /// Hands a peer's copy to its object; see `delta_intake::take`.
+  /// Hands a peer's copy to its object; see `delta_intake::take`. With `overrules`, it is from
+  /// `source::server`.
   delta_intake::taken take_parts(const object_key& key, delta_parts& parts, instant now,
-                                 const snapshot_source* snapshot = nullptr);
+                                 const snapshot_source* snapshot, bool overrules);
   /// Gives an object the batches that it lacks, as far as the log has them.
   void repair_from_log(const object_key& key, instant now);
   /// Asks for a checkpoint, although no copy has changed an object.

@@ -8,7 +8,7 @@ namespace hearsay::gossip {
 delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts, dot batch, source from,
                                        instant now, const snapshot_source* snapshot) {
   if (key.era != with_.objects.era(key.name)) return {};  // it has been erased meanwhile
-  const bool copied = from == source::copy || from == source::check;
+  const bool copied = from == source::copy || from == source::check || from == source::server;
   const bool limited = from != source::storage && from != source::own;
   const auto refuse = [&](const object_key& lacking, gap_cause why) {
     ++with_.stats.dropped;
@@ -39,14 +39,17 @@ delta_intake::taken delta_intake::take(const object_key& key, delta_parts& parts
     kept = snapshot != nullptr ? with_.postponed.keep_snapshot(at, std::move(parts), *snapshot, now)
                                : with_.postponed.keep_copy(at, std::move(parts), now);
   } else {
-    auto [waits, changed] = with_.merger.merge(
-        at, parts, now,
-        {.writer = batch.by, .unbatched = unbatched, .is_copy = copied, .from_peer = limited});
+    auto [waits, changed] = with_.merger.merge(at, parts, now,
+                                               {.writer = batch.by,
+                                                .unbatched = unbatched,
+                                                .is_copy = copied,
+                                                .from_peer = limited,
+                                                .overrules = from == source::server});
     news = changed;
     if (waits && unbatched && waits->reason == obstacle::busy) return {.busy = true};
     // Unlike a batch, a copy can be fetched again, and from another peer.
     if (waits && copied &&
-        (waits->reason != obstacle::future || (from == source::check && !waits->rest->empty())))
+        (waits->reason != obstacle::future || (from != source::copy && !waits->rest->empty())))
       return {.news = news, .refused = gap_cause::unreadable};
     if (waits)
       kept = with_.postponed.postpone(key, {std::move(parts), batch}, std::move(*waits), now, limited);

@@ -50,6 +50,7 @@ class delta_intake {
     own,      ///< a batch of this node; no limit applies
     copy,     ///< a peer's copy, after which this node will claim more batches
     check,    ///< any other copy; stamps in the future are left out, since the node has or gets their batches
+    server,   ///< such a copy, for a reader whose server has the same batches
   };
   /// What became of a delta.
   struct taken {

@@ -55,7 +55,7 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
                                : to->second.merging ? std::min(delta.size_bytes(), merge_budget())
                                                     : merge_budget();
     locked->allow_repairs(how.repairs && !with_.identity.reads_only());
-    locked->treat_dead_entries(rule_for_dead_entries(how.is_copy));
+    locked->treat_dead_entries(rule_for_dead_entries(how.overrules));
     static const auto& none = *new causal_context();  // the receipt waits with the rest
     causal_context erased = erased_entries(delta.decoded, *state, *locked, to->second.waiting);
     if (how.from_peer && role_rules(with_.options).settles_late_puts)
@@ -74,12 +74,12 @@ merger::outcome merger::merge(object_table::row* to, delta_parts& delta, instant
   }
 }
 
-// No server takes the tombstones of a reader. So a reader has to show what its server has, or the two would
-// differ for ever.
-object_state::dead_entry_rule merger::rule_for_dead_entries(bool is_copy) const {
+// No server takes the tombstones of a reader. If its server has all its batches and still has the entry, the
+// reader has to give in, or the two would differ for ever.
+object_state::dead_entry_rule merger::rule_for_dead_entries(bool overrules) const {
   using rule = object_state::dead_entry_rule;
   if (!with_.identity.reads_only()) return rule::erase_again;
-  return is_copy ? rule::take : rule::erase_here;
+  return overrules ? rule::take : rule::erase_here;
 }
 
 // Returns the stamps of the puts that the object has to erase again, since their writer would never get the

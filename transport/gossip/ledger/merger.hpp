@@ -53,6 +53,7 @@ class merger {
     bool repairs = true;         ///< false keeps the object from answering with a repair
     bool is_copy = false;        ///< the delta is a peer's copy of the object
     bool from_peer = false;      ///< the delta has just arrived from a peer
+    bool overrules = false;      ///< a reader takes even its dead entries
   };
   /// The result of a merge.
   struct outcome {
@@ -70,8 +71,8 @@ class merger {
   void prepare(whole_delta& delta, instant now);
   /// Continues unfinished merges, and tries again to merge the deltas whose retry time has come.
   void retry(instant now);
-  /// The rule for a delta, or for a peer's copy of an object.
-  object_state::dead_entry_rule rule_for_dead_entries(bool is_copy) const;
+  /// The rule for a merge; see `circumstances::overrules`.
+  object_state::dead_entry_rule rule_for_dead_entries(bool overrules = false) const;
   /// Does what the result of `object_state::merge` calls for.
   void after_merge(const std::shared_ptr<object>& state, const object_state& locked,
                    object_state::merged result, instant now);

@@ -101,7 +101,7 @@ bool opener::may_repair(const set_aside_delta& delta) const {
 void opener::prepare(const object_table::row& at, object& fresh, instant now) {
   const auto& [key, slot] = at;
   fresh.adopt(with_.options);
-  fresh.private_turn()->treat_dead_entries(with_.merger.rule_for_dead_entries(false));
+  fresh.private_turn()->treat_dead_entries(with_.merger.rule_for_dead_entries());
   const std::uint64_t wall = with_.identity.wall();
   for (const expiry_note& each : slot.expired) {
     try {

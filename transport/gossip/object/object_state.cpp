@@ -73,6 +73,12 @@ bool object_state::update_itself(hearsay::detail::function_ref<void(any_value&)>
 object_state::merged object_state::merge(decoded_parts parts, std::uint64_t wall, std::size_t budget,
                                          const causal_context& receipt, const causal_context& erased) {
   copy_noted();  // now, because a reader may merge the parts, at the same time as a flush
+  // An expired tombstone would beat the entry that the object is meant to take.
+  if (dead_entries_ == dead_entry_rule::take && arriving_.empty()) {
+    const cutoffs expired{.tombstones_before = tombstones_before(wall, keep_removals_),
+                          .keep = keep_removals_};
+    has_dropped_ |= state_.forget_tombstones(state_.expired_tombstones(expired));
+  }
   if (!erased.empty()) arriving_.push_back({.part = nullptr, .receipt = erased});
   if (parts.empty() && !receipt.empty()) parts.emplace_back();
   for (auto& each : parts)
