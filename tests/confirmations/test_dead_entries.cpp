@@ -358,4 +358,24 @@ TEST_CASE("an old offline erase reaches the members, although its node only ever
   CHECK((all.read(1, map) == live && all.read(2, map) == live));
 }
 
+TEST_CASE("a brief node does not fetch an old map that its peer has not opened") {
+  members all(1);
+  tokens::overwrite(all[0], 200, 1'000, all.now());
+  all.run_for(5s);
+  all[0].compact_storage();
+  all.run_for(1min);
+  all.restart_with_data(0, all.options), all.read(0, map);  // without a log, so the peer gets a copy
+  all.add(all.options);
+  REQUIRE(all.sync(0, 2));
+  all.run_for(1min);
+  all.crash(0);
+  all.sleep_for(10h), all.run_for(1min);
+  for (int visits = 0; visits < 2; ++visits) {  // the first one has to catch up
+    all.restart_with_data(0, all.options), all.read(0, map);
+    all.run_for(5s);
+  }
+  REQUIRE(all[0].stats().frames_out[static_cast<std::size_t>(gossip::kind::fetch)] != 0);
+  CHECK(all[0].stats().payload_in < 20'000);
+}
+
 }  // namespace confirmation_scenes::dead_keys

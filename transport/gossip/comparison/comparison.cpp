@@ -155,6 +155,7 @@ void comparison::begin(run next, instant now) {
   // It may have been a writer when it gave the reason for this.
   if (with_.peers.is_reader(next.peer)) return;
   if (run_ && run_->kind == scope::reverse) reverse_checks_[run_->peer] = run_->request;  // it has to wait
+  if (run_ && run_->kind == scope::check) checks_.insert(run_->objects.begin(), run_->objects.end());
   if (next.kind == scope::reverse) next.request = reverse_checks_.extract(next.peer).mapped();
   stop();
   run_ = std::move(next);
@@ -230,7 +231,7 @@ void comparison::pass(instant now) {
   };
   if (my.kind == scope::all) {
     with_.questions.ask_about_all();
-  } else if (my.kind != scope::check && my.kind != scope::reverse) {
+  } else if (!my.objects.empty() || (my.kind != scope::check && my.kind != scope::reverse)) {
     for (const object_key& key : my.objects) with_.questions.notes_on(key), ask_about(key);
   } else {
     for (const std::shared_ptr<object>& each : with_.objects.opened()) ask_about(each->key());
@@ -340,7 +341,9 @@ void comparison::ask(instant now) {
   // An answer to an earlier process at this endpoint may still arrive, and must not have this number.
   body.number = ++questions_ + static_cast<std::uint32_t>(with_.identity.id().value);
   body.receipts = body.others.has_value();
-  if (my.kind == scope::check || my.kind == scope::reverse) body.checked = to->strays + 1;
+  // Each brief process would fetch the whole of an object that the peer has not opened.
+  if (my.kind == scope::check || my.kind == scope::reverse)
+    body.checked = my.objects.empty() ? to->strays + 1 : UINT64_MAX;
   // A node that neither lags nor has a gap has got the early deltas already. One without room would refuse
   // the receipts of the state along with them.
   body.early = (my.lagging || (body.checked == 0 && !with_.gaps.all().empty())) &&
@@ -539,6 +542,7 @@ bool comparison::take_receipts(const piece& found, const question& asked) {
 void comparison::finish(instant now) {
   run done = std::move(*run_);
   run_.reset();
+  const bool checks_some = done.kind == scope::check && !done.objects.empty();
   with_.copies.finish_restores(now);
   if (done.kind == scope::all) before_copy_ = with_.versions, copied_at_ = now;
   if (done.kind != scope::check && done.kind != scope::reverse) {
@@ -555,13 +559,12 @@ void comparison::finish(instant now) {
   with_.copies.clear(true);
   with_.questions.clear();
   if (done.kind == scope::all) ++with_.stats.transfers;
-  if (done.kind == scope::check) ++finished_checks_;
   peer* const with = with_.peers.find(done.peer);
   if (!with || done.kind == scope::repair || done.kind == scope::compact) return;
   if (done.kind == scope::merge)
     return with_.out.send(
         with->endpoint, offer{.vector = {}, .number = done.request, .objects = done.objects, .answer = true});
-  with->strays = done.first->strays;
+  if (!checks_some) with->strays = done.first->strays;
   if (done.request != 0) finished_turns_[done.peer] = done.request;
   answer_turns(now);
   if (now < held_until_ && done.kind == scope::all && compared_with_ == replica_id{}) {
@@ -572,7 +575,8 @@ void comparison::finish(instant now) {
     offer_to(*with, now);
   }
   // This node may hold an entry whose tombstone is gone everywhere. Only a peer that sees the entry can tell.
-  if (done.kind == scope::check || (done.kind == scope::all && (done.missed || !done.lagging)))
+  const bool has_cause = done.missed || (done.differs && !done.lagging);
+  if (done.kind == scope::check ? has_cause || !checks_some : done.kind == scope::all && has_cause)
     with_.out.send(with->endpoint, offer{.vector = {}, .turn = true});
 }
 
@@ -652,12 +656,16 @@ void comparison::tick(instant now) {
     begin({.peer = job->peer, .kind = scope::compact, .objects = std::move(job->objects)}, now);
   if (!run_ && !reverse_checks_.empty() && held_until_ <= now)
     begin({.peer = reverse_checks_.begin()->first, .kind = scope::reverse}, now);
+  if (!run_ && !checks_.empty()) {
+    const std::set<object_key> some = std::exchange(checks_, {});
+    begin({.peer = checks_with_, .kind = scope::check, .objects = {some.begin(), some.end()}}, now);
+  }
 }
 
 instant comparison::next() const {
   if (!finished_turns_.empty() && !with_.postponed.is_merging()) return instant{0};
   if (run_) return std::min({run_->retry, run_->pull, with_.copies.next()});
-  if (!merges_.empty()) return instant{0};
+  if (!merges_.empty() || !checks_.empty()) return instant{0};
   return std::min({reverse_checks_.empty() ? instant::max() : held_until_, with_.compaction.next(),
                    with_.gaps.all().empty() ? instant::max() : repair_at_});
 }

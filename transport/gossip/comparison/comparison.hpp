@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <span>
 #include <vector>
 
@@ -155,10 +156,10 @@ class comparison {
     bool differs = false;  // an open object has another hash at the peer
     bool is_replacement = false;  // see `is_deserted`
     phase now_in = phase::asking;
-    std::uint32_t request = 0;               // in the scopes merge and reverse; see `offer::number`
-    std::vector<object_key> objects{};       // in the scopes repair, compact and merge
-    causal_context unlisted{};               // see `chunk::unlisted`
-    std::optional<claims> first{}, last{};   // of the peer, before its first answer and after the last one
+    std::uint32_t request = 0;              // in the scopes merge and reverse; see `offer::number`
+    std::vector<object_key> objects{};      // in the scopes repair, compact and merge, and in a check of some
+    causal_context unlisted{};              // see `chunk::unlisted`
+    std::optional<claims> first{}, last{};  // of the peer, before its first answer and after the last one
     std::optional<questions::draft> next{};  // while asking
     fetch asked{};                           // while awaiting
     unsigned tries = 0;
@@ -207,9 +208,10 @@ class comparison {
   std::map<replica_id, offer> merges_;                  // requests of peers; at most one for each peer
   std::map<replica_id, std::uint32_t> reverse_checks_;  // likewise, with `run::request`
   std::map<replica_id, std::uint32_t> finished_turns_;  // likewise; their answers wait for the end of a merge
+  std::set<object_key> checks_;                         // the objects of a `check` that waits
+  replica_id checks_with_{};                            // and its peer
   std::uint32_t questions_ = 0;                         // so far
-  std::uint64_t finished_checks_ = 0;
-  std::size_t incomplete_ = 0;  // number of incomplete objects at the last tick
+  std::size_t incomplete_ = 0;                          // number of incomplete objects at the last tick
   duration repair_pause_{0};
   bool may_repeat_repair_ = false;  // at once; false if the last one was such a repetition
   instant repair_at_{0};

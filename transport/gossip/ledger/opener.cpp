@@ -10,6 +10,8 @@
 
 #include <hearsay/crdt/detail/wording.hpp>
 
+#include "transport/gossip/roles/rules.hpp"
+
 namespace hearsay::gossip {
 
 std::shared_ptr<object> opener::open(opening& steps, instant now) {
@@ -140,6 +142,7 @@ void opener::attach(object_table::row* at, opening& steps, instant now) {
   if (!slot.waiting.all().empty()) with_.unbatched.add(key);
   steps.discard(std::move(waiting));
   with_.ttls.note(slot.state);
+  if (role_rules(with_.options).compares_old_maps) opened_.push_back(key);
 }
 
 }  // namespace hearsay::gossip

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 
 #include <hearsay/gossip/detail/identity.hpp>
 #include <hearsay/gossip/detail/ledger/object_table.hpp>
@@ -23,8 +24,7 @@ namespace hearsay::gossip {
 /// a cluster makes a check, which also works beside writes and unopened objects. The client of a space makes
 /// an audit if it can.
 ///
-/// > The age of the process at least doubles between two looks at the objects, however many the program
-/// opens.
+/// > A process that opens no such map makes no additional comparison.
 class old_maps {
  public:
   struct needs {
@@ -32,41 +32,36 @@ class old_maps {
     const gossip::identity& identity;
     const version_vector& versions;
     const object_table& objects;
-    const gossip::opener& opener;
+    gossip::opener& opener;
     peer_table& peers;
     gossip::comparison& comparison;
     const gossip::joining& joining;
     auditor& audit;
   };
 
-  /// An audit shows nothing if a new batch crosses it, and another comparison can displace a check. The node
-  /// gives up after so many tries, since each needs the hashes of its states.
-  static constexpr unsigned most_tries = 4;
+  /// An audit shows nothing if a new batch crosses it. A client gives up after so many, since each needs a
+  /// hash.
+  static constexpr unsigned most_audits = 4;
 
-  old_maps(const needs& with, instant now) : with_(with), started_(now), next_(now) {}
+  explicit old_maps(const needs& with) : with_(with) {}
 
-  /// Looks at the objects if a further one is open, and begins a check that is due. Returns true if the
+  /// Looks at the objects that have just been opened, and asks for a check that is due. Returns true if the
   /// rounds have to hurry.
-  bool tick(instant now);
+  bool tick();
   /// When `tick` must be called next, apart from the rounds.
-  instant next() const;
+  instant next() const { return with_.opener.has_opened() ? instant{0} : instant::max(); }
   /// Notes that a peer has the version vector of this node. Returns true if a round has to send it an audit.
   bool on_equal(const peer& remote, instant now);
   /// Notes that a peer has still had this version vector when it got an audit.
   void on_audited(const peer& remote);
 
  private:
-  bool look(instant now);
-  bool may_begin() const { return tries_left_ != 0 && with_.joining.done() && !with_.comparison.active(); }
-  void check(const peer& remote, instant now);
+  bool is_due() const { return !maps_.empty() && with_.joining.done(); }
 
   const needs with_;
-  instant started_;
-  instant next_;                          // look
-  std::uint64_t opened_ = 0;              // objects, at the last look
-  std::uint64_t checks_ = 0;              // finished ones, at the last tick
-  unsigned tries_left_ = 0;               // 0 unless a comparison is due
-  std::optional<std::uint64_t> audited_;  // the hash of the version vector at the last try
+  std::set<object_key> maps_;             // that wait for their comparison
+  unsigned audits_ = 0;                   // since the last of them was opened
+  std::optional<std::uint64_t> audited_;  // the hash of the version vector at the last of these
 };
 
 }  // namespace hearsay::gossip

@@ -125,7 +125,7 @@ void rounds::answered_by(const peer& from) {
 
 void rounds::tick(instant now) {
   notice(now);
-  if (with_.old_maps.tick(now)) wake(now);
+  if (with_.old_maps.tick()) wake(now);
   with_.audit.tick(now);
   if (contact_ && contact_->until <= now) end_contact(now);
   if (next_round_ <= now) {
