@@ -223,6 +223,7 @@ void comparison::pass(instant now) {
   my.first.reset();
   my.last.reset();
   my.began = now;
+  my.vector = with_.versions.hash();
   my.successor = {};
   with_.questions.begin_pass();
   const auto ask_about = [&](const object_key& key) {
@@ -435,10 +436,10 @@ void comparison::on_claims(claims told, std::uint64_t calm, instant now) {
   if (my.first) return with_.copies.on_claims(my.peer, *my.first, told, calm, now);
   my.first = std::move(told);
   if (my.kind == scope::all) with_.origins.look_ahead(my.first->vector);
-  // A server that lacks batches may lack an erase, also one that this client has made while it could write.
+  // A server that lacks batches may lack an erase.
   if (with_.identity.reads_only() && is_server(my.peer) &&
       std::ranges::equal(my.first->vector, with_.versions.entries()))
-    with_.copies.let_overrule();
+    with_.copies.let_overrule(my.vector);
 }
 
 // Returns false if the piece is no object, or one that was erased.

@@ -162,6 +162,7 @@ class comparison {
     std::optional<claims> first{}, last{};  // of the peer, before its first answer and after the last one
     std::optional<questions::draft> next{};  // while asking
     fetch asked{};                           // while awaiting
+    std::uint64_t vector = 0;                // the hash of this node's version vector when the pass began
     unsigned tries = 0;
     unsigned passes = 0;
     unsigned restarts = 0;          // comparisons before this one that have ended in `start_over`

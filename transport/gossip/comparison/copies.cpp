@@ -248,8 +248,8 @@ bool copies::hand_over(const object_key& key, const snapshot_source* whole, inst
   const auto lacked = mine != nullptr
                           ? missed_receipts(*mine, held.parts.receipt, with_.identity.wall(), with_.options)
                           : missed_receipts();
-  const delta_intake::taken result =
-      with_.copied.take_parts(key, held.parts, now, held.snapshot ? whole : nullptr, overrule_);
+  const delta_intake::taken result = with_.copied.take_parts(
+      key, held.parts, now, held.snapshot ? whole : nullptr, held.whole && overrule());
   if (result.busy) {
     held.parts.decoded.resize(live);
     return false;
@@ -306,7 +306,8 @@ void copies::clear(bool finished) {
   due_.clear();
   refused_.clear();
   restores_.clear();
-  has_last_batches_ = overrule_ = false;
+  has_last_batches_ = false;
+  server_vector_.reset();
   size_ = 0;
   next_ = instant::max();
 }

@@ -84,10 +84,13 @@ class copies {
   /// whose entries may never arrive if the peer has folded them since.
   void on_last_batches() { has_last_batches_ = true; }
 
-  /// Notes that this node is a reader, and the peer its server, with the same batches.
-  void let_overrule() { overrule_ = true; }
-  /// True after that call, until the parts are dropped.
-  bool overrule() const { return overrule_; }
+  /// Notes that this node is a reader, and the peer its server, which has the version vector with this hash.
+  void let_overrule(std::uint64_t vector) { server_vector_ = vector; }
+  /// True while this node has that vector, too, unless it has ever written. Its receipts might then be all
+  /// that is left of an erase.
+  bool overrule() const {
+    return server_vector_ == with_.origins.versions().hash() && !with_.durability.has_own_writes();
+  }
 
   /// Decodes some parts, and hands over those that have waited long enough.
   void tick(instant now);
@@ -161,7 +164,7 @@ class copies {
   std::map<object_key, gap_cause> refused_;
   replica_id source_of_old_receipts_{};
   bool has_last_batches_ = false;
-  bool overrule_ = false;
+  std::optional<std::uint64_t> server_vector_;  // see `let_overrule`
   instant next_ = instant::max();
   unsigned drops_ = 0;
   instant first_drop_{0};
