@@ -245,9 +245,9 @@ TEST_CASE_METHOD(late_put,
   REQUIRE_FALSE(visit(bob));
   end_log("map 2");  // so the first one gets no further receipts
   if (!opens_all) all.make_object = nullptr;
+  if (GENERATE(false, true)) visit(reader, 0s);  // the space is then asleep when the reader compares
   reader.start(), has_key(reader);
   all.run(2s);
-  CHECK(reader.engine->stats().transfers != 0);
   CHECK_FALSE(has_key(reader));
 }
 
@@ -266,25 +266,36 @@ TEST_CASE("a reader does not take an erased key back from a server that has miss
   CHECK(reader.engine->sealed() == 0);
 }
 
-TEST_CASE_METHOD(late_put, "an old offline erase outlasts a visit without the right to write") {
+TEST_CASE_METHOD(late_put, "an old offline erase of a brief client reaches its sleeping server") {
+  const bool is_demoted = GENERATE(false, true), has_returned = GENERATE(false, true);
+  CAPTURE(is_demoted, has_returned);
   const auto has_other_key = [&](gossip::engine& at) {
     return at.open<map>("map", all.now)->read([](const map& each) { return each.contains(1); });
   };
+  end_log("map 2");  // Carl never opens that one, so he has no hash for an audit
+  visit(carl);
+  all.make_object = nullptr;
   server.stop(), carl.start();
   change(carl, [](map& to, hearsay::replica& me) { to.erase(me, 1); });
-  all.run(1s);
-  carl.crash(), server.start();
-  end_log();
   all.run(20h);
-  carl.token.access = right::read;
-  carl.start();
-  all.run(5s);
-  CHECK_FALSE(has_other_key(*carl.engine));
-  carl.stop();
-  carl.token.access = right::write;
-  carl.start();
-  all.run(5s);
-  REQUIRE(carl.sync());
+  change(carl, [](map& to, hearsay::replica& me) { to.put(me, 2, 2); });
+  carl.engine->compact_storage(), carl.serve();  // so the tombstone leaves the disk, too
+  all.run(1min);
+  carl.crash(), server.start();
+  if (has_returned) {  // without opening the map
+    carl.start();
+    REQUIRE(carl.sync());
+    all.run(5s), carl.stop(), all.run(2min);
+    REQUIRE(has_other_key(*server.core->copy_of("list", all.now)()));
+  }
+  const auto visit_as = [&](right access) {
+    carl.token.access = access;
+    carl.start(), has_key(carl), all.run(5s);
+    CHECK_FALSE(has_other_key(*carl.engine));
+    carl.crash(), all.run(2min);
+  };
+  if (is_demoted) visit_as(right::read), visit_as(right::read);
+  visit_as(right::write);
   CHECK_FALSE(has_other_key(*server.core->copy_of("list", all.now)()));
 }
 

@@ -68,8 +68,7 @@ struct engine_parts {
   gossip::goals goals{{options, ledger.origins, ledger.objects, ledger.postponed}};
   gossip::joining joining{{options, ledger.gaps, ledger.written, ledger.late, peers, seeds, goals}};
   auditor audit;
-  gossip::old_maps old_maps{
-      {options, identity, ledger.versions, ledger.objects, ledger.opener, peers, comparison, joining, audit}};
+  gossip::old_maps old_maps{{options, ledger.versions, ledger.opener, peers, comparison, joining, audit}};
   peer_search search{{options, random, ledger.versions, peers, out}};
   gossip::digests digests{{ledger.origins, ledger.versions}};
   fold_gossip folds{

@@ -16,6 +16,7 @@ namespace {
 constexpr unsigned most_tries = 3;             // of a question
 constexpr unsigned most_tries_with_parts = 6;  // which would be lost
 constexpr unsigned most_passes = 5;            // while the peer itself copies objects
+constexpr unsigned most_checks = 4;            // that do not reach their end
 constexpr unsigned quick_restarts = 2;         // see `patience`
 constexpr duration retry_min = std::chrono::milliseconds(250);
 constexpr duration pull_pause = std::chrono::milliseconds(100);  // between requests for the last batches
@@ -155,7 +156,6 @@ void comparison::begin(run next, instant now) {
   // It may have been a writer when it gave the reason for this.
   if (with_.peers.is_reader(next.peer)) return;
   if (run_ && run_->kind == scope::reverse) reverse_checks_[run_->peer] = run_->request;  // it has to wait
-  if (run_ && run_->kind == scope::check) checks_.insert(run_->objects.begin(), run_->objects.end());
   if (next.kind == scope::reverse) next.request = reverse_checks_.extract(next.peer).mapped();
   stop();
   run_ = std::move(next);
@@ -182,7 +182,23 @@ void comparison::begin_merge(instant now) {
         now);
 }
 
+// The peer for a check that waits, or null. A job may not have opened the objects, and another tab has the
+// same disk.
+const peer* comparison::peer_for_check() const {
+  if (checks_.empty()) return nullptr;
+  return with_.peers.latest([this](const peer& each) {
+    return each.attached ? each.attached == role::server : with_.peers.is_machine(each);
+  });
+}
+
 void comparison::stop() {
+  // Among other causes, the first question wakes a sleeping space, which then has a new id.
+  if (run_ && run_->kind == scope::check && ++failed_checks_ < most_checks) {
+    checks_.insert(run_->objects.begin(), run_->objects.end());
+    if (run_->objects.empty()) {
+      for (const std::shared_ptr<object>& each : with_.objects.opened()) checks_.insert(each->key());
+    }
+  }
   run_.reset();
   with_.copies.clear();
   with_.questions.clear();
@@ -657,16 +673,16 @@ void comparison::tick(instant now) {
     begin({.peer = job->peer, .kind = scope::compact, .objects = std::move(job->objects)}, now);
   if (!run_ && !reverse_checks_.empty() && held_until_ <= now)
     begin({.peer = reverse_checks_.begin()->first, .kind = scope::reverse}, now);
-  if (!run_ && !checks_.empty()) {
+  if (const peer* const with = run_ ? nullptr : peer_for_check()) {
     const std::set<object_key> some = std::exchange(checks_, {});
-    begin({.peer = checks_with_, .kind = scope::check, .objects = {some.begin(), some.end()}}, now);
+    begin({.peer = with->id, .kind = scope::check, .objects = {some.begin(), some.end()}}, now);
   }
 }
 
 instant comparison::next() const {
   if (!finished_turns_.empty() && !with_.postponed.is_merging()) return instant{0};
   if (run_) return std::min({run_->retry, run_->pull, with_.copies.next()});
-  if (!merges_.empty() || !checks_.empty()) return instant{0};
+  if (!merges_.empty() || peer_for_check() != nullptr) return instant{0};
   return std::min({reverse_checks_.empty() ? instant::max() : held_until_, with_.compaction.next(),
                    with_.gaps.all().empty() ? instant::max() : repair_at_});
 }

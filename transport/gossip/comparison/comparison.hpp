@@ -110,11 +110,11 @@ class comparison {
   /// Compares the open objects with those of a peer, which then does the same in turn. Does nothing during
   /// another comparison.
   void check(const peer& with, instant now) {
-    if (!run_) begin({.peer = with.id, .kind = scope::check}, now);
+    if (!run_) failed_checks_ = 0, begin({.peer = with.id, .kind = scope::check}, now);
   }
-  /// The same for some objects, as soon as no other comparison runs. The peer leaves out those that it has
-  /// not opened, and gets its turn only if one differs.
-  void check(const peer& with, std::set<object_key> some) { checks_with_ = with.id, checks_.merge(some); }
+  /// The same for some objects, with a server or another machine, as soon as no other comparison runs. The
+  /// peer leaves out those that it has not opened, and gets its turn only if one differs.
+  void check(std::set<object_key> some) { checks_.merge(some), failed_checks_ = 0; }
   /// Ends the comparison, and drops what has not been merged.
   void stop();
   /// Whether this node waits for an answer of this peer.
@@ -181,6 +181,7 @@ class comparison {
   bool has_awaited_batches(std::span<const version_vector::entry> theirs) const;
   void begin(run next, instant now);
   void begin_merge(instant now);
+  const peer* peer_for_check() const;
   void enter(phase next);
   void cut_off(instant now);
   void pass(instant now);
@@ -210,7 +211,7 @@ class comparison {
   std::map<replica_id, std::uint32_t> reverse_checks_;  // likewise, with `run::request`
   std::map<replica_id, std::uint32_t> finished_turns_;  // likewise; their answers wait for the end of a merge
   std::set<object_key> checks_;                         // the objects of a `check` that waits
-  replica_id checks_with_{};                            // and its peer
+  unsigned failed_checks_ = 0;                          // in a row
   std::uint32_t questions_ = 0;                         // so far
   std::size_t incomplete_ = 0;                          // number of incomplete objects at the last tick
   duration repair_pause_{0};

@@ -1,18 +1,9 @@
 // SPDX-License-Identifier: BSL-1.0
 #include "transport/gossip/comparison/missed_receipts.hpp"
 
+#include "transport/gossip/object/stamps.hpp"
+
 namespace hearsay::gossip {
-namespace {
-
-bool has_stamp_before(const causal_context& receipts, timestamp time) {
-  constexpr std::uint64_t least_stamp = std::uint64_t{1} << 40;  // lower numbers count the deltas with sums
-  bool found = false;
-  receipts.for_each_interval(
-      [&](replica_id, interval each) { found |= each.lo >= least_stamp && each.lo < time.value; });
-  return found;
-}
-
-}  // namespace
 
 bool has_old_receipts(const object_table::entry& mine, std::uint64_t wall, const options& settings) {
   if (!mine.state) return false;

@@ -10,6 +10,7 @@
 
 #include <hearsay/crdt/detail/wording.hpp>
 
+#include "transport/gossip/object/stamps.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
@@ -142,7 +143,10 @@ void opener::attach(object_table::row* at, opening& steps, instant now) {
   if (!slot.waiting.all().empty()) with_.unbatched.add(key);
   steps.discard(std::move(waiting));
   with_.ttls.note(slot.state);
-  if (role_rules(with_.options).compares_old_maps) opened_.push_back(key);
+  const timestamp expired = tombstones_before(with_.identity.wall(), with_.options.keep_removals);
+  if (role_rules(with_.options).compares_old_maps && with_.options.audit_interval != duration{0} &&
+      has_stamp_before(slot.state->private_turn()->all_receipts(), expired))
+    old_maps_.insert(key);
 }
 
 }  // namespace hearsay::gossip

@@ -3,8 +3,8 @@
 
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <utility>
-#include <vector>
 
 #include <hearsay/gossip/detail/identity.hpp>
 #include <hearsay/gossip/detail/ledger/gaps.hpp>
@@ -60,9 +60,9 @@ class opener {
   void open_known_types(instant now);
   /// The same for one object.
   void open_if_known(object_table::row* which, instant now);
-  /// The objects that have been opened since the last call, if the node `compares_old_maps`.
-  std::vector<object_key> take_opened() { return std::exchange(opened_, {}); }
-  bool has_opened() const { return !opened_.empty(); }
+  /// The objects that have been opened since the last call, and need a comparison; see `old_maps`.
+  std::set<object_key> take_old_maps() { return std::exchange(old_maps_, {}); }
+  bool has_old_maps() const { return !old_maps_.empty(); }
   /// Notes a batch from the storage. Its deltas cause no repairs.
   void note_stored(dot batch) { stored_.insert(batch); }
 
@@ -73,10 +73,10 @@ class opener {
   void attach(object_table::row* at, opening& steps, instant now);
 
   const needs with_;
-  bool opens_known_ = false;        // see `open_known_types`
-  std::uint64_t attached_ = 0;      // objects that have got a state
-  std::vector<object_key> opened_;  // see `take_opened`
-  causal_context stored_;           // see `note_stored`; it grows only while the storage is loaded
+  bool opens_known_ = false;       // see `open_known_types`
+  std::uint64_t attached_ = 0;     // objects that have got a state
+  std::set<object_key> old_maps_;  // see `take_old_maps`
+  causal_context stored_;          // see `note_stored`; it grows only while the storage is loaded
 };
 
 }  // namespace hearsay::gossip

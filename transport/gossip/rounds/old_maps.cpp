@@ -3,28 +3,14 @@
 
 #include <utility>
 
-#include "transport/gossip/comparison/missed_receipts.hpp"
 #include "transport/gossip/roles/rules.hpp"
 
 namespace hearsay::gossip {
 
 bool old_maps::tick() {
-  bool has_found = false;
-  for (object_key& key : with_.opener.take_opened()) {
-    const object_table::entry* const opened = with_.objects.find(key);
-    if (opened == nullptr || with_.options.audit_interval == duration{0} ||
-        !has_old_receipts(*opened, with_.identity.wall(), with_.options))
-      continue;
-    maps_.insert(std::move(key));
-    has_found = true;
-  }
-  if (has_found) audits_ = 0, audited_.reset();
-  if (is_due() && !role_rules(with_.options).prefers_audits) {
-    // A job may not have opened the map.
-    const auto is_machine = [this](const peer& each) { return with_.peers.is_machine(each); };
-    if (const peer* const found = with_.peers.latest(is_machine))
-      with_.comparison.check(*found, std::exchange(maps_, {}));
-  }
+  const bool has_found = with_.opener.has_old_maps();
+  if (has_found) maps_.merge(with_.opener.take_old_maps()), audits_ = 0, audited_.reset();
+  if (is_due() && !role_rules(with_.options).prefers_audits) with_.comparison.check(std::exchange(maps_, {}));
   return has_found;
 }
 
@@ -34,7 +20,7 @@ bool old_maps::on_equal(const peer& remote, instant now) {
       with_.comparison.active())
     return false;
   if (!with_.audit.hurry(now)) {
-    with_.comparison.check(remote, std::exchange(maps_, {}));
+    with_.comparison.check(std::exchange(maps_, {}));
     return false;
   }
   audited_ = with_.versions.hash();

@@ -5,8 +5,6 @@
 #include <optional>
 #include <set>
 
-#include <hearsay/gossip/detail/identity.hpp>
-#include <hearsay/gossip/detail/ledger/object_table.hpp>
 #include <hearsay/gossip/detail/peers/peers.hpp>
 #include <hearsay/gossip/detail/version_vector.hpp>
 #include <hearsay/gossip/options.hpp>
@@ -29,9 +27,7 @@ class old_maps {
  public:
   struct needs {
     const gossip::options& options;
-    const gossip::identity& identity;
     const version_vector& versions;
-    const object_table& objects;
     gossip::opener& opener;
     peer_table& peers;
     gossip::comparison& comparison;
@@ -45,11 +41,11 @@ class old_maps {
 
   explicit old_maps(const needs& with) : with_(with) {}
 
-  /// Looks at the objects that have just been opened, and asks for a check that is due. Returns true if the
+  /// Takes over the maps that have just been opened, and asks for a check that is due. Returns true if the
   /// rounds have to hurry.
   bool tick();
   /// When `tick` must be called next, apart from the rounds.
-  instant next() const { return with_.opener.has_opened() ? instant{0} : instant::max(); }
+  instant next() const { return with_.opener.has_old_maps() ? instant{0} : instant::max(); }
   /// Notes that a peer has the version vector of this node. Returns true if a round has to send it an audit.
   bool on_equal(const peer& remote, instant now);
   /// Notes that a peer has still had this version vector when it got an audit.
