@@ -293,13 +293,14 @@ void spaces::put_before_old_erase() {
     const auto maker = std::exchange(world.make_object, nullptr);
     start(eraser);
     world.make_object = maker;
+    run(30s, [&] { return eraser.node->caught_up(); });  // or it gets a copy in place of the batch
   }
   note(late.name, "brings an old put");
   visit(late);
   kill(eraser);
   visit(eraser);
   for (process& each : processes) {
-    if (each.space != late.space || (&each != &late && !each.reader)) continue;
+    if (each.space != late.space || (&each != &late && &each != &eraser && !each.reader)) continue;
     const bool has_key = visit(each);
     for (server* home : servers_of(late.space))
       require(map_at(*home->machine.core->copy_of(late.space, now())()).value().contains("late") == has_key,
